@@ -121,3 +121,17 @@ GRANT UPDATE (name) ON customer TO dump_reader;
 GRANT SELECT ON rich, event_north TO PUBLIC;
 GRANT USAGE ON SEQUENCE ticket TO dump_reader;
 REVOKE USAGE ON TYPE mood FROM PUBLIC;
+
+CREATE TABLE shard (id int PRIMARY KEY, name text) PARTITION BY HASH (id);
+CREATE TABLE shard_0 PARTITION OF shard (name DEFAULT 'even', CHECK (name <> ''), UNIQUE (name)) FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+CREATE TABLE shard_1 PARTITION OF shard FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+CREATE TABLE shard_use (shard int REFERENCES shard, at int) PARTITION BY LIST (at);
+CREATE TABLE shard_use_1 PARTITION OF shard_use FOR VALUES IN (1);
+INSERT INTO shard SELECT g, 'n' || g FROM generate_series(1, 20) g;
+INSERT INTO shard_use VALUES (7, 1);
+
+CREATE TABLE place (id serial PRIMARY KEY, name text NOT NULL CHECK (name <> ''), CHECK (id < 100) NO INHERIT);
+CREATE TABLE dated (since date DEFAULT '2000-01-01');
+CREATE TABLE town (name text DEFAULT 'town', people int) INHERITS (place, dated);
+INSERT INTO place (name) VALUES ('field');
+INSERT INTO town (id, people) VALUES (200, 5);

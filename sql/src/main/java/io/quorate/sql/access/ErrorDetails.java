@@ -1,6 +1,7 @@
 package io.quorate.sql.access;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -32,6 +33,9 @@ public final class ErrorDetails {
                 table == null
                         ? !changed.isEmpty() && changed.stream().allMatch(principal::mayRead)
                         : principal.mayRead(table)
+                                || (table instanceof TableDescriptor stored
+                                        && Hierarchy.lineage(stored, schema).stream()
+                                                .anyMatch(principal::mayRead))
                                 || (table instanceof TablePart part
                                         && principal.mayRead(part.table()));
         if (isVisible) {

@@ -2,6 +2,7 @@ package io.quorate.sql.access;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
@@ -37,6 +38,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks a statement that has no plan before it runs, and throws INSUFFICIENT_PRIVILEGE. A kind of statement without a
@@ -230,9 +232,25 @@ public final class StatementPrivileges {
             case TableStatement.AlterTable alter -> {
                 List<Securable> objects = requireOwner(ObjectKind.TABLE, alter.name());
                 alter.actions().forEach(action -> objects.forEach(object -> alter(object, action)));
+                if (!alter.only()
+                        && named.relation(alter.name()) instanceof TableDescriptor table
+                        && alter.actions().stream()
+                                .anyMatch(StatementPrivileges::reachesChildren)) {
+                    Hierarchy.tree(table, schema).stream()
+                            .filter(each -> !each.inheritance().isPartition())
+                            .forEach(each -> principal.requireOwner(Securable.of(each)));
+                }
             }
             default -> throw superuserOnly("run this statement");
         }
+    }
+
+    private static boolean reachesChildren(AlterAction action) {
+        return !(action instanceof AlterAction.RenameTo
+                || action instanceof AlterAction.SetSchema
+                || action instanceof AlterAction.OwnerTo
+                || action instanceof AlterAction.Inherit
+                || action instanceof AlterAction.NoInherit);
     }
 
     private void check(ObjectStatement statement) {
@@ -309,6 +327,9 @@ public final class StatementPrivileges {
             case Constraint.ForeignKey key -> references(key, named.relation(key.table()));
             case TableStatement.PartitionOf partition ->
                     requireOwner(ObjectKind.TABLE, partition.parent());
+            case TableStatement.CreateTable create ->
+                    create.inherits().forEach(parent -> requireOwner(ObjectKind.TABLE, parent));
+            case AlterAction.Inherit inherit -> requireOwner(ObjectKind.TABLE, inherit.parent());
             case AlterAction.AttachPartition attach ->
                     requireOwner(ObjectKind.TABLE, attach.table());
             case AlterAction.AttachIndex attach -> requireOwner(ObjectKind.INDEX, attach.index());
@@ -409,7 +430,12 @@ public final class StatementPrivileges {
                             ? part.table()
                             : schema.table(relation.oid());
             if (table != null && statement.cascade()) {
-                schema.referencesTo(table).forEach(reference -> open.add(reference.table()));
+                for (TableDescriptor each : Hierarchy.tree(table, schema)) {
+                    Stream.concat(
+                                    Hierarchy.ownReferencesTo(each, schema).stream(),
+                                    Hierarchy.referencesAbove(each, schema).stream())
+                            .forEach(reference -> open.add(reference.table()));
+                }
             }
             if (table != null && statement.restartIdentity()) {
                 schema.sequencesOf(table.oid())

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A table that a statement writes to, or that foreign keys may lead it to, and what must hold of its
 /// rows.
@@ -14,24 +15,20 @@ import java.util.List;
 /// @param viewChecks what the views that the statement goes through ask of its new rows
 /// @param references what new rows refer to
 /// @param dependents what refers to rows that go or change
+/// @param members null unless the rows go to, or are in, the tables below it
 public record BoundTable(
         TableDescriptor table,
         List<Assignment> generated,
         List<BoundCheck> checks,
         List<BoundCheck> viewChecks,
         List<Reference> references,
-        List<Dependent> dependents) {
-    public BoundTable(
-            TableDescriptor table,
-            List<Assignment> generated,
-            List<BoundCheck> checks,
-            List<Reference> references,
-            List<Dependent> dependents) {
-        this(table, generated, checks, List.of(), references, dependents);
-    }
+        List<Dependent> dependents,
+        @Nullable Members members) {
+    /// @param tables one for each member of the tree
+    public record Members(TableTree tree, List<BoundTable> tables) {}
 
     public BoundTable withViewChecks(List<BoundCheck> newChecks) {
-        return new BoundTable(table, generated, checks, newChecks, references, dependents);
+        return new BoundTable(table, generated, checks, newChecks, references, dependents, members);
     }
 
     public BoundTable {
@@ -42,7 +39,10 @@ public record BoundTable(
     }
 
     /// A foreign key of the table.
-    public record Reference(ForeignKeyDescriptor key, TableDescriptor referenced) {}
+    ///
+    /// @param partitions null unless the referenced table is partitioned
+    public record Reference(
+            ForeignKeyDescriptor key, TableDescriptor referenced, @Nullable TableTree partitions) {}
 
     /// A foreign key that refers to the table.
     ///

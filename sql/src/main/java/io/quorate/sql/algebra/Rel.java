@@ -46,12 +46,23 @@ public sealed interface Rel {
     /// @param withKey whether the key of the row (a `ByteSlice`, typed bytea) follows the columns
     /// @param hidden what the table's hidden columns are, for conditions that an index of theirs fulfils;
     ///     the rows have NULL there
+    /// @param tree null for the relation's own rows. Otherwise the planner replaces the scan with those of the members.
+    ///     With INHERITS the slot of the key is always there, and has at least the member's prefix
     record Scan(
             Relation relation,
             String alias,
             boolean withKey,
-            List<BoundStatement.Assignment> hidden)
+            List<BoundStatement.Assignment> hidden,
+            @Nullable TableTree tree)
             implements Leaf {
+        public Scan(
+                Relation relation,
+                String alias,
+                boolean withKey,
+                List<BoundStatement.Assignment> hidden) {
+            this(relation, alias, withKey, hidden, null);
+        }
+
         public Scan(Relation relation, String alias, boolean withKey) {
             this(relation, alias, withKey, List.of());
         }
@@ -62,7 +73,7 @@ public sealed interface Rel {
             for (RelationColumn column : relation.columns()) {
                 types.add(column.type());
             }
-            if (withKey) {
+            if (withKey || (tree != null && !tree.isPartitioned())) {
                 types.add(SqlType.BYTEA);
             }
             return types;

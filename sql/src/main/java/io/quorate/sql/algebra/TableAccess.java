@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param locked the tables under a locking clause such as FOR UPDATE
 /// @param scans how often the statement names a stored table to read it
+/// @param readsTrees whether some scan has a [TableTree]
 public record TableAccess(
         List<TableDescriptor> scanned,
         List<TableDescriptor> locked,
         int scans,
-        boolean readsSystemViews) {
-    public static final TableAccess NONE = new TableAccess(List.of(), List.of(), 0, false);
+        boolean readsSystemViews,
+        boolean readsTrees) {
+    public static final TableAccess NONE = new TableAccess(List.of(), List.of(), 0, false, false);
 
     public static TableAccess of(BoundStatement statement) {
         Collector found = new Collector();
@@ -26,7 +28,8 @@ public record TableAccess(
                 List.copyOf(found.scanned.values()),
                 List.copyOf(found.locked.values()),
                 found.scans,
-                found.readsSystemViews);
+                found.readsSystemViews,
+                found.readsTrees);
     }
 
     public boolean locksRows() {
@@ -38,6 +41,7 @@ public record TableAccess(
         private final Map<Long, TableDescriptor> locked = new TreeMap<>();
         private int scans;
         private boolean readsSystemViews;
+        private boolean readsTrees;
 
         void statement(BoundStatement statement) {
             switch (statement) {
@@ -104,6 +108,7 @@ public record TableAccess(
             if (rel instanceof Rel.Scan scan && scan.relation() instanceof TableDescriptor table) {
                 scanned.put(table.oid(), table);
                 scans++;
+                readsTrees |= scan.tree() != null;
             } else if (rel instanceof Rel.Scan) {
                 readsSystemViews = true;
             }

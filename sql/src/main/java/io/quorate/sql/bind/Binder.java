@@ -11,12 +11,14 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.bind.dml.ChangeBinder;
 import io.quorate.sql.bind.dml.InsertBinder;
 import io.quorate.sql.bind.dml.MergeBinder;
 import io.quorate.sql.bind.dml.VariableAssignments;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
+import io.quorate.sql.bind.query.TableTrees;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.query.ViewTargets;
 import io.quorate.sql.bind.scope.BindContext;
@@ -311,5 +313,13 @@ public final class Binder {
 
     private static RuntimeException notPlanned(Statement statement) {
         return Errors.unsupported("this statement in this place", statement.position());
+    }
+
+    /// The partitions of a partitioned table.
+    public TableTree partitionsOf(TableDescriptor table, BindContext context) {
+        return TableTrees.ofPartitioned(
+                table,
+                new Binding(
+                        functions, context, new ParameterTypes(List.of()), OpenLiterals.none()));
     }
 }

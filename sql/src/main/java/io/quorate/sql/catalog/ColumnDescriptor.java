@@ -117,6 +117,13 @@ public record ColumnDescriptor(
                 .build();
     }
 
+    /// Whether both have the same type, modifier and domain.
+    public boolean hasTypeOf(ColumnDescriptor other) {
+        return type.sameTypeAs(other.type)
+                && type.typmod() == other.type.typmod()
+                && domain == other.domain;
+    }
+
     public boolean isGenerated() {
         return generation != Generation.NONE;
     }

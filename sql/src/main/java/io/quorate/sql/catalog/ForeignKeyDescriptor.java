@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// A FOREIGN KEY, kept by the table that refers.
 ///
@@ -71,5 +72,28 @@ public record ForeignKeyDescriptor(
 
     public ForeignKeyDescriptor withValidated(boolean isValidated) {
         return RecordCopy.of(this).set(ForeignKeyDescriptor::validated).to(isValidated).build();
+    }
+
+    /// The same constraint over the corresponding columns of another table.
+    public ForeignKeyDescriptor withColumns(UnaryOperator<Integer> mapping) {
+        return RecordCopy.of(this)
+                .set(ForeignKeyDescriptor::columnIds)
+                .to(columnIds.stream().map(mapping).toList())
+                .set(ForeignKeyDescriptor::onDeleteColumnIds)
+                .to(onDeleteColumnIds.stream().map(mapping).toList())
+                .build();
+    }
+
+    /// As it applies to a partition of the referenced table.
+    public ForeignKeyDescriptor withReferenced(
+            long table, long index, UnaryOperator<Integer> mapping) {
+        return RecordCopy.of(this)
+                .set(ForeignKeyDescriptor::referencedTable)
+                .to(table)
+                .set(ForeignKeyDescriptor::referencedIndex)
+                .to(index)
+                .set(ForeignKeyDescriptor::referencedColumnIds)
+                .to(referencedColumnIds.stream().map(mapping).toList())
+                .build();
     }
 }

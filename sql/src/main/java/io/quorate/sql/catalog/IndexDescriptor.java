@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// An index, the primary one (which holds the rows) included.
@@ -139,6 +140,20 @@ public record IndexDescriptor(
                 .set(IndexDescriptor::constraint)
                 .to(null)
                 .build();
+    }
+
+    /// The same over the corresponding columns of another table.
+    public IndexDescriptor withColumns(UnaryOperator<Integer> mapping) {
+        return RecordCopy.of(including(includedIds.stream().map(mapping).toList()))
+                .set(IndexDescriptor::columnIds)
+                .to(columnIds.stream().map(mapping).toList())
+                .set(IndexDescriptor::predicateId)
+                .to(isPartial() ? mapping.apply(predicateId) : 0)
+                .build();
+    }
+
+    public IndexDescriptor withOid(long newOid) {
+        return RecordCopy.of(this).set(IndexDescriptor::oid).to(newOid).build();
     }
 
     /// Serving a constraint of that name, and named after it.

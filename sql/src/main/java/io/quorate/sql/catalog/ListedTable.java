@@ -15,12 +15,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A table or a partition as the system catalogs list it. In PostgreSQL a partition is a table with
-/// copies of its parent's indexes and constraints; here the copies are derived from the one stored
-/// descriptor. They describe, and have no keys to read.
+/// A table as the system catalogs list it. A partition in shared storage has no descriptor, so one is derived from that of
+/// its table, with copies of the indexes and constraints. It describes, and has no keys to read.
 ///
 /// @param table of a partition: its oid, name and order of columns, with its own and inherited objects
-/// @param part null for a table that is not a partition
+/// @param part null unless it is a partition in shared storage
 /// @param origins by the oid of each inherited index and constraint
 public record ListedTable(
         TableDescriptor table, @Nullable TablePart part, Map<Long, Origin> origins) {
@@ -59,6 +58,25 @@ public record ListedTable(
         return found;
     }
 
+    /// Its parents, bound and key, in whichever form they are stored.
+    public Inheritance inheritance() {
+        Partitioning parts = table.partitioning();
+        Inheritance stored =
+                parts == null
+                        ? table.inheritance()
+                        : Inheritance.NONE.withKey(
+                                new Inheritance.Key(parts.strategy(), parts.keys()));
+        return part == null
+                ? stored
+                : stored.withParents(List.of(part.parent()), part.partition().bound());
+    }
+
+    public boolean hasChildren(Schema schema) {
+        return table.partitioning() != null
+                ? !table.partitioning().partitions().isEmpty()
+                : !schema.childrenOf(table).isEmpty();
+    }
+
     /// The descriptors of [#all].
     public static List<TableDescriptor> tables(Schema schema) {
         return all(schema).stream().map(ListedTable::table).toList();
@@ -87,7 +105,12 @@ public record ListedTable(
             Schema schema, List<ListedTable> listed, Set<Long> oids, Set<List<String>> names) {
         void add(TableDescriptor stored) {
             if (stored.partitioning() == null) {
-                listed.add(new ListedTable(stored, null, Map.of()));
+                Map<Long, Origin> origins = new HashMap<>();
+                stored.inheritance()
+                        .links()
+                        .forEach(link ->
+                                origins.put(link.oid(), new Origin(link.origin(), link.oid())));
+                listed.add(new ListedTable(stored, null, origins));
                 return;
             }
             List<TablePart> parts = TablePart.of(stored);

@@ -70,6 +70,7 @@ final class Mentions {
         }
         table.checks().forEach(check -> add(check.expressionSql()));
         table.foreignKeys().forEach(key -> add(key.referencedTable()));
+        table.inheritance().keys().forEach(this::add);
         if (table.partitioning() != null) {
             table.partitioning().allKeys().forEach(this::add);
         }

@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -12,7 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// How the rows of a table, or of one of its partitions, are parted.
+/// The partitions of a table in shared storage, the form that cluster versions 1 and 2 write. [Inheritance] succeeds it.
 ///
 /// A partition has no place of its own: rows stay where the keys of their table put them, and a partition
 /// is a name for those that fit its bound. All conditions are text over the table's columns, true or false
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 public record Partitioning(Strategy strategy, List<String> keys, List<Partition> partitions) {
     public enum Strategy {
         LIST,
-        RANGE
+        RANGE,
+        HASH
     }
 
     /// @param columnIds the order of its columns, where it has one of its own; others follow
@@ -75,6 +77,9 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
                 values = Collections.unmodifiableList(new ArrayList<>(values));
             }
         }
+
+        /// The rows whose hash leaves this remainder.
+        record Hash(int modulus, int remainder) implements Bound {}
 
         /// From the first bound to below the second, compared as rows are.
         record Range(List<Limit> from, List<Limit> to) implements Bound {
@@ -183,6 +188,8 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
         return switch (bound) {
             case Bound.In in -> inList(in);
             case Bound.Range range -> inRange(range);
+            case Bound.Hash _ ->
+                    throw Check.unreachable("hash partitions have storage of their own");
             case Bound.Default _ -> {
                 String others =
                         partitions.stream()

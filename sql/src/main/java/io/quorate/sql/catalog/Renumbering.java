@@ -37,6 +37,9 @@ public final class Renumbering {
                     "domain",
                     "namespace",
                     "ownerTable",
+                    "parents",
+                    "origin",
+                    "noInherit",
                     "referencedTable",
                     "referencedIndex");
 

@@ -496,6 +496,14 @@ public final class Schema {
         return references;
     }
 
+    /// The partitions of a table, or the tables that inherit from it, in order of oid.
+    public List<TableDescriptor> childrenOf(TableDescriptor table) {
+        List<Object> children = having(Entry.key(Kind.PARENT, table.oid()));
+        return children.isEmpty()
+                ? List.of()
+                : children.stream().map(TableDescriptor.class::cast).toList();
+    }
+
     /// The sequences that the columns of a table own, in order of oid.
     public List<SequenceDescriptor> sequencesOf(long table) {
         List<SequenceDescriptor> owned = new ArrayList<>();

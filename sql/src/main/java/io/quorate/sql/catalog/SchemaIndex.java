@@ -37,6 +37,8 @@ public record SchemaIndex(
         CONSTRAINT,
         /// The oid of a partition, index or constraint, or of the array type or relation of a type.
         PART,
+        /// The oid of a table's parent.
+        PARENT,
         /// An oid that [Mentions] finds.
         MENTION
     }
@@ -160,6 +162,9 @@ public record SchemaIndex(
         }
 
         private void names(TableDescriptor table) {
+            table.inheritance()
+                    .parents()
+                    .forEach(parent -> all.add(new Entry(Kind.PARENT, parent, "", "", owner)));
             name(Kind.RELATION, table.schema(), table.name());
             for (IndexDescriptor index : table.indexes()) {
                 if (!index.columnIds().isEmpty()) {

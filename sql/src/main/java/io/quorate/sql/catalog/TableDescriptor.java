@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param foreignKeys what its rows refer to
 /// @param blockedIn the schema version in which a running change blocked writes; 0 if they are allowed
 /// @param query of a materialised view; null for every other table
-/// @param partitioning how its rows are parted; null where they are not
+/// @param partitioning null unless its partitions share its storage
 /// @param statistics what the planner knows of the rows; null if nothing
 /// @param replicas how many its rows are to have; 0 for the cluster's default
 public record TableDescriptor(
@@ -38,7 +38,8 @@ public record TableDescriptor(
         @Nullable MaterializedQuery query,
         @Nullable Partitioning partitioning,
         @Nullable TableStatistics statistics,
-        int replicas)
+        int replicas,
+        Inheritance inheritance)
         implements Relation {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
@@ -51,6 +52,11 @@ public record TableDescriptor(
         foreignKeys = List.copyOf(foreignKeys);
         Check.that(
                 primary.primary() && primary.unique(), "the primary index is primary and unique");
+    }
+
+    /// Whether its rows are in partitions that are tables.
+    public boolean isPartitioned() {
+        return inheritance.key() != null;
     }
 
     public boolean writesBlocked() {
@@ -197,6 +203,10 @@ public record TableDescriptor(
 
     public TableDescriptor withPartitioning(Partitioning newPartitioning) {
         return change().partitioning(newPartitioning).build();
+    }
+
+    public TableDescriptor withInheritance(Inheritance newInheritance) {
+        return change().inheritance(newInheritance).build();
     }
 
     public TableDescriptor withName(String newName) {

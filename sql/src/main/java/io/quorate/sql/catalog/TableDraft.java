@@ -17,8 +17,23 @@ public final class TableDraft {
     public TableDraft(long oid, String schema, String name) {
         this(
                 new TableDescriptor(
-                        oid, schema, name, 0, 0, List.of(), UNSET, List.of(), List.of(), List.of(),
-                        0, 0, null, null, null, 0));
+                        oid,
+                        schema,
+                        name,
+                        0,
+                        0,
+                        List.of(),
+                        UNSET,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        0,
+                        0,
+                        null,
+                        null,
+                        null,
+                        0,
+                        Inheritance.NONE));
     }
 
     TableDraft(TableDescriptor previous) {
@@ -94,8 +109,19 @@ public final class TableDraft {
         return this;
     }
 
+    public TableDraft inheritance(Inheritance newInheritance) {
+        table.set(TableDescriptor::inheritance).to(newInheritance);
+        return this;
+    }
+
     public TableDescriptor build() {
         TableDescriptor built = table.build();
+        if (!built.inheritance().equals(Inheritance.NONE)) {
+            built =
+                    table.set(TableDescriptor::inheritance)
+                            .to(built.inheritance().trimmedTo(built))
+                            .build();
+        }
         Check.that(built.primary() != UNSET, "a table has a primary index");
         int next = built.nextColumnId();
         for (ColumnDescriptor column : built.columns()) {

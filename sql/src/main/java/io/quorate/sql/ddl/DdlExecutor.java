@@ -4,8 +4,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -13,6 +17,10 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
+import io.quorate.sql.ddl.hierarchy.Parentage;
+import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
+import io.quorate.sql.ddl.hierarchy.TreeAlterations;
+import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
@@ -56,6 +64,7 @@ import io.quorate.sql.parse.ast.Persistence;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.RoutineCommand;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
@@ -68,6 +77,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the statements that change the schema. Stateless; everything it changes belongs to the
@@ -93,7 +103,7 @@ public final class DdlExecutor {
         tables = new TableChanges(meta, indexes, new RegionAdmin(manager.env(), regions, meta));
     }
 
-    /// CREATE TABLE; null where IF NOT EXISTS found one, and for a partition.
+    /// CREATE TABLE; null where IF NOT EXISTS found one, and for a partition in shared storage.
     public @Nullable TableDescriptor createTable(
             TableStatement.CreateTable statement, DdlSession session) {
         refuseUnsupported(statement);
@@ -126,7 +136,8 @@ public final class DdlExecutor {
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "ON COMMIT can only be used on temporary tables");
         }
-        if (statement.partitionOf() != null) {
+        if (statement.partitionOf() != null
+                && sharesStorage(statement.partitionOf().parent(), statement, replicas, session)) {
             if (replicas > 0) {
                 throw DdlErrors.unsupported(
                         "\"replicas\" of a single partition", statement.position());
@@ -134,9 +145,12 @@ public final class DdlExecutor {
             partitions.create(statement, schemaName, session);
             return null;
         }
+        Parentage parentage = new Parentage(indexes, session);
+        List<TableDescriptor> parents = parentage.parentsOf(statement, schemaName);
         IdBlock ids = new IdBlock(meta, TableBuilder.idsOf(statement.elements()));
         TableBuilder builder =
                 new TableBuilder(session, ids, schema, schemaName, name, ids.getAsLong(), 1);
+        parents.forEach(builder::inherit);
         List<LikeClause> copied = new ArrayList<>();
         for (TableStatement.TableElement element : statement.elements()) {
             switch (element) {
@@ -166,9 +180,36 @@ public final class DdlExecutor {
                         .checks(builder.buildChecks(table))
                         .foreignKeys(builder.buildReferences(table, changes.known()))
                         .build();
-        changes.put(bound);
+        changes.put(builder.withNoInherit(bound));
+        if (!parents.isEmpty()) {
+            parentage.adopt(
+                    TableChanges.current(changes, bound),
+                    statement,
+                    parents,
+                    builder.inheritedColumns());
+        }
         copied.forEach(like -> like.copyComments(bound, changes));
-        return bound;
+        return TableChanges.current(changes, bound);
+    }
+
+    /// Whether a new partition goes into the shared storage of its table. That is upgraded if it cannot hold the partition.
+    private static boolean sharesStorage(
+            QualifiedName parent,
+            TableStatement.CreateTable statement,
+            int replicas,
+            DdlSession session) {
+        TableStatement.PartitionBy by = statement.partitionBy();
+        if (!statement.elements().isEmpty()
+                || replicas > 0
+                || (by != null && by.strategy().equals("hash"))) {
+            PartitionUpgrade.run(Relations.find(parent, session), session);
+        }
+        return sharesStorage(Relations.find(parent, session));
+    }
+
+    private static boolean sharesStorage(@Nullable Relation relation) {
+        return relation instanceof TablePart
+                || (relation instanceof TableDescriptor table && table.partitioning() != null);
     }
 
     private static TableDescriptor parted(
@@ -176,10 +217,17 @@ public final class DdlExecutor {
         if (by == null) {
             return table;
         }
+        Partitioning parts = PartitionBounds.partitioning(by, table, session);
+        boolean shares = !session.changes().allowsInheritance();
+        if (shares && parts.strategy() == Partitioning.Strategy.HASH) {
+            throw DdlErrors.needsInheritance("hash partitioning");
+        }
         TableDescriptor parted =
-                table.change()
-                        .partitioning(PartitionBounds.partitioning(by, table, session))
-                        .build();
+                shares
+                        ? table.withPartitioning(parts)
+                        : table.withInheritance(
+                                Inheritance.NONE.withKey(
+                                        new Inheritance.Key(parts.strategy(), parts.keys())));
         PartitionChanges.checkKeys(parted);
         return parted;
     }
@@ -201,7 +249,31 @@ public final class DdlExecutor {
             }
             PartitionChanges.checkKey(table, "UNIQUE", columns);
         }
-        return indexes.create(statement, table, isOnline, session);
+        return table.isPartitioned()
+                ? new TreeIndexes(indexes, session).create(statement, table, isOnline)
+                : indexes.create(statement, table, isOnline, session);
+    }
+
+    /// See [TreeIndexes#copyTo].
+    public @Nullable Target copyIndex(long partition, Target above, DdlSession session) {
+        return new TreeIndexes(indexes, session).copyTo(partition, above);
+    }
+
+    /// Drops an index with its copies, if it is still there.
+    public void dropIndex(Target target, DdlSession session) {
+        TableDescriptor table = session.changes().known().table(target.table());
+        IndexDescriptor index = table == null ? null : table.index(target.index().oid());
+        if (table != null && index != null) {
+            drop(
+                    new ObjectStatement.Drop(
+                            ObjectKind.INDEX,
+                            false,
+                            false,
+                            List.of(Statements.name(table.schema(), index.name())),
+                            false,
+                            0),
+                    session);
+        }
     }
 
     /// The first step of DROP INDEX CONCURRENTLY; null if nothing is left to do.
@@ -253,9 +325,11 @@ public final class DdlExecutor {
             return;
         }
         if (statement.actions().getFirst() instanceof AlterAction.AttachIndex attach) {
-            new PartitionIndexes(indexes, session).attach(statement.name(), attach.index());
+            attachIndex(statement.name(), attach.index(), session);
             return;
         }
+        upgradeFor(statement, session);
+        Schema before = session.changes().known();
         Relation original = Relations.find(statement.name(), session);
         if (statement.only() && original instanceof TableDescriptor table) {
             statement.actions().forEach(action -> OnlyClause.check(action, table, session));
@@ -266,11 +340,21 @@ public final class DdlExecutor {
                         case AlterAction.RenameTo rename ->
                                 Renames.rename(statement.kind(), statement.name(), rename, session);
                         case AlterAction.AttachPartition attach when original != null -> {
-                            partitions.attach(attach, statement.name(), session);
+                            if (sharesStorage(original)) {
+                                partitions.attach(attach, statement.name(), session);
+                            } else {
+                                new Parentage(indexes, session)
+                                        .attach(table(statement.name(), session), attach);
+                            }
                             yield true;
                         }
                         case AlterAction.DetachPartition detach when original != null -> {
-                            partitions.detach(detach, statement.name(), session);
+                            if (sharesStorage(original)) {
+                                partitions.detach(detach, statement.name(), session);
+                            } else {
+                                new Parentage(indexes, session)
+                                        .detach(table(statement.name(), session), detach);
+                            }
                             yield true;
                         }
                         case AlterAction.SetSchema set ->
@@ -294,8 +378,8 @@ public final class DdlExecutor {
                                         instanceof TablePart part ->
                                 new PartitionIndexes(indexes, session)
                                                 .dropKey(drop.name().text(), part)
-                                        || alterTable(statement, step, original, session);
-                        default -> alterTable(statement, step, original, session);
+                                        || alterTable(statement, step, before, session);
+                        default -> alterTable(statement, step, before, session);
                     };
             if (!found) {
                 if (!statement.ifExists()) {
@@ -309,10 +393,40 @@ public final class DdlExecutor {
         }
     }
 
+    /// Shared storage cannot keep what only one partition has, and would copy rows for ATTACH and DETACH.
+    private static void upgradeFor(TableStatement.AlterTable statement, DdlSession session) {
+        Relation relation = Relations.find(statement.name(), session);
+        AlterAction first = statement.actions().getFirst();
+        if (first instanceof AlterAction.AttachPartition
+                || first instanceof AlterAction.DetachPartition
+                || (relation instanceof TablePart
+                        && !(first instanceof AlterAction.RenameTo
+                                || first instanceof AlterAction.SetSchema))) {
+            PartitionUpgrade.run(relation, session);
+        }
+        if (first instanceof AlterAction.AttachPartition attach && relation != null) {
+            PartitionUpgrade.run(Relations.find(attach.table(), session), session);
+        }
+    }
+
+    private void attachIndex(QualifiedName parent, QualifiedName child, DdlSession session) {
+        Schema schema = session.changes().known();
+        TableDescriptor table =
+                schema.findTableOfIndex(
+                        ObjectNames.schemaOf(parent), parent.last(), session.searchPath());
+        // The indexes that partitions in shared storage inherit are only listed.
+        if (table == null || table.partitioning() != null) {
+            new PartitionIndexes(indexes, session).attach(parent, child);
+        } else {
+            new TreeIndexes(indexes, session).attach(parent, child);
+        }
+    }
+
+    /// @param before the schema before the statement
     private boolean alterTable(
             TableStatement.AlterTable statement,
             List<AlterAction> step,
-            @Nullable Relation original,
+            Schema before,
             DdlSession session) {
         if (statement.kind() != ObjectKind.TABLE
                 && statement.kind() != ObjectKind.MATERIALIZED_VIEW) {
@@ -323,7 +437,7 @@ public final class DdlExecutor {
         if (table != null && table.query() != null) {
             refuseOfMaterialized(step.getFirst(), table);
         }
-        if (table == null || !(original instanceof TableDescriptor before)) {
+        if (table == null) {
             return false;
         }
         // Pending checks know columns and constraints by number.
@@ -331,7 +445,15 @@ public final class DdlExecutor {
                 || step.getFirst() instanceof AlterAction.RenameConstraint)) {
             session.refusePending(table, "ALTER TABLE");
         }
-        tables.apply(step, table, before, session);
+        switch (step.getFirst()) {
+            case AlterAction.Inherit inherit ->
+                    new Parentage(indexes, session).inherit(table, inherit);
+            case AlterAction.NoInherit action ->
+                    new Parentage(indexes, session).disinherit(table, action);
+            default ->
+                    new TreeAlterations(tables, indexes, before, statement.only(), session)
+                            .apply(step, table);
+        }
         return true;
     }
 
@@ -348,6 +470,8 @@ public final class DdlExecutor {
                     case AlterAction.DropNotNull _ -> "ALTER COLUMN ... DROP NOT NULL";
                     case AlterAction.AddConstraint _ -> "ADD CONSTRAINT";
                     case AlterAction.DropConstraint _ -> "DROP CONSTRAINT";
+                    case AlterAction.Inherit _ -> "INHERIT";
+                    case AlterAction.NoInherit _ -> "NO INHERIT";
                     default -> null;
                 };
         if (what != null) {
@@ -506,12 +630,13 @@ public final class DdlExecutor {
                 continue;
             }
             TableDescriptor table = table(reference.name(), session);
-            refuseOnly(reference, table.partitioning() != null);
+            refuseOnly(reference, table.partitioning() != null || table.isPartitioned());
             if (table.query() != null) {
                 throw new QuorateException(
                         ErrorCode.WRONG_OBJECT_TYPE, "\"" + table.name() + "\" is not a table");
             }
-            targets.put(table.oid(), table);
+            (reference.only() ? List.of(table) : Hierarchy.tree(table, session.changes().known()))
+                    .forEach(each -> targets.put(each.oid(), each));
         }
         addReferring(targets, statement.cascade(), session);
         targets.values().forEach(target -> session.refusePending(target, "TRUNCATE TABLE"));
@@ -544,7 +669,11 @@ public final class DdlExecutor {
         Deque<TableDescriptor> open = new ArrayDeque<>(targets.values());
         while (!open.isEmpty()) {
             TableDescriptor target = open.remove();
-            for (Schema.Reference reference : schema.referencesTo(target)) {
+            for (Schema.Reference reference :
+                    Stream.concat(
+                                    schema.referencesTo(target).stream(),
+                                    Hierarchy.referencesAbove(target, schema).stream())
+                            .toList()) {
                 TableDescriptor referring = reference.table();
                 if (targets.containsKey(referring.oid())) {
                     continue;
@@ -565,8 +694,9 @@ public final class DdlExecutor {
                                             + "\" at the same time, or use TRUNCATE ... CASCADE.");
                 }
                 session.notice("00000", "truncate cascades to table \"" + referring.name() + "\"");
-                targets.put(referring.oid(), referring);
-                open.add(referring);
+                Hierarchy.withPartitions(referring, schema).stream()
+                        .filter(each -> targets.putIfAbsent(each.oid(), each) == null)
+                        .forEach(open::add);
             }
         }
     }
@@ -618,9 +748,7 @@ public final class DdlExecutor {
 
     private static void refuseUnsupported(TableStatement.CreateTable statement) {
         int position = statement.position();
-        if (!statement.inherits().isEmpty()) {
-            throw DdlErrors.unsupported("INHERITS", position);
-        }
+
         if (statement.ofType() != null) {
             throw DdlErrors.unsupported("OF", position);
         }

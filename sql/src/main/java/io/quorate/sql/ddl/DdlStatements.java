@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
@@ -53,13 +54,18 @@ public final class DdlStatements {
         this.sequences = sequences;
     }
 
-    /// Runs a statement on tables, other objects or roles, or ADMIN UPGRADE CATALOG. Returns the command tag.
+    /// Runs a statement on tables, other objects or roles, or ADMIN UPGRADE. Returns the command tag.
     public String run(Statement statement, DdlStatementSession session) {
         return keepingRowTypes(
                 session,
                 () ->
                         switch (statement) {
                             case RoleStatement role -> alterRoles(role, session);
+                            case UtilityStatement.UpgradePartitions _ -> {
+                                PartitionUpgrade.pending(session)
+                                        .forEach(table -> PartitionUpgrade.run(table, session));
+                                yield PartitionUpgrade.COMMAND;
+                            }
                             case UtilityStatement.UpgradeCatalog _ -> {
                                 new DefinitionUpgrade(schemas, session).run();
                                 yield "ADMIN UPGRADE CATALOG";

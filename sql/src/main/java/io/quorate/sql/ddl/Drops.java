@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Derived;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -18,6 +19,7 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -26,6 +28,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.ddl.table.Dependents;
+import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.PartitionChanges;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.ObjectKind;
@@ -276,7 +279,10 @@ final class Drops {
                                     + ".");
         }
         switch (found) {
-            case TableDescriptor table -> tables.put(table.oid(), table);
+            case TableDescriptor table -> {
+                tables.put(table.oid(), table);
+                addPartitions(table, changes.known());
+            }
             case TablePart part -> parts.put(part.oid(), part);
             case ViewDescriptor view -> views.put(view.oid(), view);
             case SystemView view ->
@@ -287,10 +293,16 @@ final class Drops {
         return true;
     }
 
+    /// Partitions go with their table, wherever they are.
+    private void addPartitions(TableDescriptor table, Schema schema) {
+        Hierarchy.withPartitions(table, schema)
+                .forEach(each -> tables.putIfAbsent(each.oid(), each));
+    }
+
     private void dropFound() {
         Schema schema = changes.known();
         Stream.of(tables, views, types).forEach(named -> named.keySet().forEach(dependents::going));
-        tables.values().forEach(table -> addDependents(table, schema));
+        List.copyOf(tables.values()).forEach(table -> addDependents(table, schema));
         Set<Long> going = new HashSet<>(parts.keySet());
         for (TablePart part : parts.isEmpty() ? List.<TablePart>of() : schema.parts()) {
             if (going.contains(part.oid()) || going.contains(part.parent())) {
@@ -320,6 +332,11 @@ final class Drops {
             }
         }
         referring.removeIf(table -> tables.containsKey(table.oid()));
+        for (TableDescriptor table : tables.values()) {
+            Hierarchy.parents(table, schema).stream()
+                    .filter(parent -> !tables.containsKey(parent.oid()))
+                    .forEach(changes::changeChildrenOf);
+        }
         changes.takeOverToDiscard(tables.values());
         changes.takeOver(referring);
         dependents.drop(changes);
@@ -341,7 +358,24 @@ final class Drops {
     private void addDependents(TableDescriptor table, Schema schema) {
         String on = session.described(table);
         Map<Long, Runnable> found = new TreeMap<>();
-        for (Schema.Reference reference : schema.referencesTo(table)) {
+        for (TableDescriptor child : schema.childrenOf(table)) {
+            if (tables.putIfAbsent(child.oid(), child) == null) {
+                dependents.going(child.oid());
+                found.put(
+                        child.oid(),
+                        () -> {
+                            if (!table.isPartitioned()) {
+                                dependents.add(session.described(child), on);
+                            }
+                            addDependents(child, schema);
+                        });
+            }
+        }
+        // A foreign key to a partitioned table needs every partition.
+        for (Schema.Reference reference :
+                Hierarchy.lineage(table, schema).stream()
+                        .flatMap(each -> schema.referencesTo(each).stream())
+                        .toList()) {
             if (!tables.containsKey(reference.table().oid())) {
                 found.put(reference.key().oid(), () -> dependents.add(reference, on));
             }
@@ -409,7 +443,10 @@ final class Drops {
         QualifiedName name = statement.names().getFirst();
         Target found = droppableIndex(name);
         TableDescriptor table = found == null ? null : changes.known().table(found.table());
-        if (found == null || table == null || changes.temporary().has(table)) {
+        if (found == null
+                || table == null
+                || changes.temporary().has(table)
+                || table.isPartitioned()) {
             run();
             return null;
         }
@@ -440,6 +477,16 @@ final class Drops {
                         .filter(each -> each.name().equals(name.last()))
                         .findFirst()
                         .orElseThrow();
+        TableDescriptor parent = Hierarchy.partitionedParent(table, schema);
+        long origin = table.inheritance().originOf(index.oid());
+        IndexDescriptor above = parent == null || origin == 0 ? null : parent.index(origin);
+        if (above != null) {
+            throw new QuorateException(
+                            ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                            "cannot drop index %s because index %s requires it"
+                                    .formatted(index.name(), above.name()))
+                    .withHint("You can drop index " + above.name() + " instead.");
+        }
         if (index.constraint() != null) {
             throw new QuorateException(
                             ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -465,6 +512,16 @@ final class Drops {
         if (found == null) {
             return false;
         }
+        TableDescriptor table =
+                Check.present(changes.known().table(found.table()), "an index has a table");
+        if (table.isPartitioned()) {
+            changes.takeOver(Hierarchy.tree(table, changes.known()));
+        }
+        TreeIndexes.withCopies(table, found.index(), changes.known()).forEach(this::dropIndex);
+        return true;
+    }
+
+    private void dropIndex(Target found) {
         Schema schema = changes.known();
         TableDescriptor table = Check.present(schema.table(found.table()), "an index has a table");
         IndexDescriptor index = found.index();
@@ -476,9 +533,12 @@ final class Drops {
         keys.drop(changes);
         TableDescriptor now = changes.known().table(table.oid());
         if (now != null) {
-            changes.put(now.withoutIndex(index.oid()));
+            if (index.primary()) {
+                IndexChanges.dropPrimaryKey(now, session);
+            } else {
+                changes.put(now.withoutIndex(index.oid()));
+            }
         }
-        return true;
     }
 
     private boolean findSequence(QualifiedName name) {

@@ -27,6 +27,7 @@ public final class CompiledPlan {
     private final Contention contention = new Contention();
     private final Forwardability forwardability;
     private final GatewayRuns gatewayRuns;
+    private final @Nullable PrunedPlans pruned;
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
     public CompiledPlan(PhysicalPlan physical) {
@@ -43,6 +44,7 @@ public final class CompiledPlan {
         this.reads = reads;
         this.privileges = privileges;
         this.physical = physical;
+        this.pruned = physical.pruning() == null ? null : new PrunedPlans(physical.pruning());
         this.forwardability = new Forwardability(physical);
         this.pointScan = PointQuery.scanOf(physical);
         this.gatewayRuns = new GatewayRuns(physical, pointScan != null);
@@ -51,6 +53,18 @@ public final class CompiledPlan {
 
     public PhysicalPlan physical() {
         return physical;
+    }
+
+    /// Null unless a run may need fewer partitions than the plan has.
+    public @Nullable PrunedPlans pruned() {
+        return pruned;
+    }
+
+    /// Another plan of the same bound statement.
+    public CompiledPlan variant(PhysicalPlan other) {
+        CompiledPlan variant = new CompiledPlan(other, privileges, reads);
+        variant.forwardability.setLiterals(forwardability.literals());
+        return variant;
     }
 
     public RequiredPrivileges privileges() {

@@ -40,6 +40,10 @@ public final class Forwardability {
         literals = typed;
     }
 
+    List<TypedLiteral> literals() {
+        return literals;
+    }
+
     /// Whether the statement's text still stands for the plan's constants.
     public boolean readsAlike(SessionFormat format) {
         for (TypedLiteral literal : literals) {

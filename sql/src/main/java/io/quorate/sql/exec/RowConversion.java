@@ -56,6 +56,13 @@ public final class RowConversion {
         }
         for (PlanNode.NamedCheck check : plan.checks()) {
             if (Boolean.FALSE.equals(frame.evaluate(check.condition(), row))) {
+                if (check.kind() == BoundCheck.Kind.PARTITION) {
+                    throw new QuorateException(
+                            ErrorCode.CHECK_VIOLATION,
+                            "partition constraint of relation \""
+                                    + check.name()
+                                    + "\" is violated by some row");
+                }
                 throw check.kind() == BoundCheck.Kind.ROUTE
                         ? new QuorateException(
                                 ErrorCode.CHECK_VIOLATION,

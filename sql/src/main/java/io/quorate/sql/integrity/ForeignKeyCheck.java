@@ -4,10 +4,12 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.plan.ReferencedPartitions;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
@@ -16,6 +18,7 @@ import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the key that each row references, in the referenced table's unique index.
@@ -24,19 +27,28 @@ final class ForeignKeyCheck {
     private final ForeignKeyDescriptor key;
     private final TableRows referenced;
     private final IndexDescriptor index;
+    private final @Nullable ReferencedPartitions partitions;
 
     /// Of the referencing columns, in the order of the index's columns.
     private final int[] positions;
 
     private final List<Coercion> coercions = new ArrayList<>();
 
-    ForeignKeyCheck(CheckedRows table, ForeignKeyDescriptor key, Schema schema) {
+    ForeignKeyCheck(
+            CheckedRows table,
+            ForeignKeyDescriptor key,
+            Schema schema,
+            Function<TableDescriptor, TableTree> trees) {
         this.table = table;
         this.key = key;
         TableDescriptor parent =
                 Check.present(schema.table(key.referencedTable()), "a referenced table exists");
         referenced = new TableRows(parent);
         index = Check.present(parent.index(key.referencedIndex()), "a referenced index exists");
+        partitions =
+                parent.isPartitioned()
+                        ? new ReferencedPartitions(trees.apply(parent), index)
+                        : null;
         positions = new int[index.columnIds().size()];
         for (int i = 0; i < positions.length; i++) {
             int columnId = index.columnIds().get(i);
@@ -78,7 +90,12 @@ final class ForeignKeyCheck {
                 throw violated(row).withContext(outOfRange.message());
             }
         }
-        return referenced.prefix(index, values);
+        ByteSlice found =
+                partitions == null ? referenced.prefix(index, values) : partitions.keyOf(values);
+        if (found == null) {
+            throw violated(row);
+        }
+        return found;
     }
 
     private QuorateException violated(CheckedRows.Row row) {

@@ -2,6 +2,7 @@ package io.quorate.sql.integrity;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -10,6 +11,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.Transaction;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,15 @@ public final class TableCheck {
     private final Schema schema;
     private final SessionFormat format;
 
-    public TableCheck(Transaction transaction, Schema schema, SessionFormat format) {
+    private final Function<TableDescriptor, TableTree> partitions;
+
+    /// @param partitions gives those of a partitioned table
+    public TableCheck(
+            Transaction transaction,
+            Schema schema,
+            SessionFormat format,
+            Function<TableDescriptor, TableTree> partitions) {
+        this.partitions = partitions;
         this.transaction = transaction;
         this.schema = schema;
         this.format = format;
@@ -39,7 +49,7 @@ public final class TableCheck {
         List<ForeignKeyCheck> foreignKeys =
                 table.foreignKeys().stream()
                         .filter(ForeignKeyDescriptor::validated)
-                        .map(key -> new ForeignKeyCheck(rows, key, schema))
+                        .map(key -> new ForeignKeyCheck(rows, key, schema, partitions))
                         .toList();
         Lookups lookups = new Lookups(transaction);
         try (Transaction.RowCursor cursor =

@@ -1,14 +1,19 @@
 package io.quorate.sql.optimize;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.algebra.BoundTable;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.tree.TreeExpansion;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.PlanNode.ChangedTable;
+import io.quorate.sql.plan.ReferencedPartitions;
 import io.quorate.sql.plan.ScalarCompiler;
 import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.row.TableRows;
@@ -16,10 +21,17 @@ import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /// Plans what constraints ask of a change.
 final class ChangedTables {
@@ -27,32 +39,77 @@ final class ChangedTables {
     private final ScalarCompiler.SubqueryPlanner queries;
     private final Map<Long, ChangedTable> planned = new LinkedHashMap<>();
 
-    ChangedTables(ScalarCompiler compiler, ScalarCompiler.SubqueryPlanner queries) {
+    /// Those that foreign keys may lead to, by oid.
+    private final Map<Long, BoundTable> bound = new HashMap<>();
+
+    private final Deque<Runnable> unfilled = new ArrayDeque<>();
+
+    // Partitions share these. Looked up by key only.
+    private final Map<Rel, PlanNode> searches = new IdentityHashMap<>(0);
+    private final Map<Long, ReferencedPartitions> referencedIndexes = new HashMap<>();
+
+    private final TreeExpansion trees;
+
+    ChangedTables(
+            ScalarCompiler compiler, ScalarCompiler.SubqueryPlanner queries, TreeExpansion trees) {
         this.compiler = compiler;
         this.queries = queries;
+        this.trees = trees;
     }
 
     /// The first of the tables.
-    ChangedTable plan(List<BoundTable> reached) {
-        for (BoundTable bound : reached) {
-            TableDescriptor table = bound.table();
-            planned.put(
-                    table.oid(),
-                    new ChangedTable(
-                            new TableRows(table),
-                            generated(table, bound.generated(), compiler),
-                            checks(bound.checks(), compiler),
-                            checks(bound.viewChecks(), compiler),
-                            new TableKeys(table)));
+    ///
+    /// @param members chooses those of its tree that the statement may write to
+    ChangedTable plan(List<BoundTable> reached, Function<TableTree, BitSet> members) {
+        BoundTable first = reached.getFirst();
+        reached.stream()
+                .skip(first.members() == null ? 0 : 1)
+                .forEach(each -> bound.put(each.table().oid(), each));
+        ChangedTable target = first.members() == null ? of(first.table()) : plan(first, members);
+        while (!unfilled.isEmpty()) {
+            Cancellation.step();
+            unfilled.remove().run();
         }
-        for (BoundTable bound : reached) {
-            fill(bound, of(bound.table()));
-        }
-        return of(reached.getFirst().table());
+        return target;
     }
 
     private ChangedTable of(TableDescriptor table) {
-        return Check.present(planned.get(table.oid()), "a table that was reached");
+        return planned.computeIfAbsent(
+                table.oid(),
+                oid ->
+                        plan(
+                                Check.present(bound.get(oid), "a table that was reached"),
+                                trees::allOf));
+    }
+
+    private ChangedTable plan(BoundTable table, Function<TableTree, BitSet> chosen) {
+        BoundTable.Members below = table.members();
+        PlanNode.Members members = null;
+        if (below != null) {
+            Map<Integer, ChangedTable> tables = new TreeMap<>();
+            chosen.apply(below.tree()).stream()
+                    .forEach(
+                            number -> tables.put(number, plan(below.tables().get(number), chosen)));
+            members =
+                    new PlanNode.Members(
+                            below.tree(), compiler.compileAll(below.tree().keys()), tables);
+        }
+        ChangedTable changed =
+                new ChangedTable(
+                        new TableRows(table.table()),
+                        generated(table.table(), table.generated(), compiler),
+                        checks(table.checks(), compiler),
+                        checks(table.viewChecks(), compiler),
+                        new TableKeys(
+                                table.table(),
+                                members == null
+                                        ? null
+                                        : members.tables().values().stream()
+                                                .map(ChangedTable::keys)
+                                                .toList()),
+                        members);
+        unfilled.add(() -> fill(table, changed));
+        return changed;
     }
 
     static List<PlanNode.GeneratedColumn> generated(
@@ -90,8 +147,7 @@ final class ChangedTables {
         table.keys().fill(references, dependents);
     }
 
-    private static TableKeys.Reference reference(
-            TableDescriptor table, BoundTable.Reference reference) {
+    private TableKeys.Reference reference(TableDescriptor table, BoundTable.Reference reference) {
         ForeignKeyDescriptor key = reference.key();
         TableDescriptor referenced = reference.referenced();
         IndexDescriptor index = indexOf(key, referenced);
@@ -105,7 +161,18 @@ final class ChangedTables {
             SqlType keyType = typeAt(referenced, referenced.positionOf(columnId)).withTypmod(-1);
             coercions.add(coercion(typeAt(table, positions[i]), keyType));
         }
-        return new TableKeys.Reference(key, new TableRows(referenced), index, positions, coercions);
+        TableTree tree = reference.partitions();
+        ReferencedPartitions partitions =
+                tree == null
+                        ? null
+                        : referencedIndexes.computeIfAbsent(
+                                index.oid(),
+                                _ -> {
+                                    trees.allOf(tree);
+                                    return new ReferencedPartitions(tree, index);
+                                });
+        return new TableKeys.Reference(
+                key, new TableRows(referenced), index, positions, coercions, partitions);
     }
 
     private TableKeys.Dependent dependent(
@@ -127,7 +194,7 @@ final class ChangedTables {
                 from,
                 to,
                 coercions,
-                queries.plan(dependent.rows()),
+                searches.computeIfAbsent(dependent.rows(), queries::plan),
                 compiler.compileAll(dependent.defaults()),
                 compiler.compileAll(dependent.domainChecks()));
     }

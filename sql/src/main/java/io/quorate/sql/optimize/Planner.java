@@ -9,12 +9,14 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
+import io.quorate.sql.optimize.range.KnownValues;
 import io.quorate.sql.optimize.rewrite.Rewriter;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.ScalarCompiler;
+import io.quorate.sql.type.SessionFormat;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -86,6 +88,18 @@ public final class Planner {
         return plan(ParameterValues.put(statement, values));
     }
 
+    /// As [#plan(BoundStatement, Object[])], with only the partitions that the run needs.
+    public PhysicalPlan plan(
+            BoundStatement statement, @Nullable Object[] values, SessionFormat format) {
+        return planPruned(ParameterValues.put(statement, values), values, format);
+    }
+
+    /// Plans a statement for all runs that need the same partitions as this one.
+    public PhysicalPlan planPruned(
+            BoundStatement statement, @Nullable Object[] values, SessionFormat format) {
+        return newStatement(KnownValues.ofRun(values, format)).plan(statement);
+    }
+
     /// What it cost to make the plan, in the unit of its own cost.
     public static double costOfMaking(PhysicalPlan plan) {
         boolean fastPath = plan.planning().path() == PhysicalPlan.Path.FAST;
@@ -109,7 +123,13 @@ public final class Planner {
     }
 
     private StatementPlanner newStatement() {
+        return newStatement(KnownValues.constants());
+    }
+
+    private StatementPlanner newStatement(KnownValues known) {
         return new StatementPlanner(
-                changes -> new QueryPlanner(statistics, rules, rewriter, stages, changes));
+                (changes, expansion) ->
+                        new QueryPlanner(statistics, rules, rewriter, stages, changes, expansion),
+                known);
     }
 }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     private final Set<PlannerRule> rules;
     private final Supplier<Rewriter> rewriter;
     private final PlanBuilder builder;
+    private final UnaryOperator<Rel> expansion;
     private final Map<Integer, Double> commonTableRows = new HashMap<>();
     private final Map<Rel, CostedPlan> laterals = new IdentityHashMap<>(2);
     private final Map<PlanNode, Cost> costs = new IdentityHashMap<>(2);
@@ -47,12 +49,15 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     private boolean usedCalcite;
 
     /// @param changes plans the statements in WITH that change rows
+    /// @param expansion replaces tables with their partitions or inheritors
     QueryPlanner(
             Statistics statistics,
             Set<PlannerRule> rules,
             Supplier<Rewriter> rewriter,
             StageChoice stages,
-            Function<BoundStatement, PlanNode> changes) {
+            Function<BoundStatement, PlanNode> changes,
+            UnaryOperator<Rel> expansion) {
+        this.expansion = expansion;
         this.statistics = statistics;
         this.rules = rules;
         this.rewriter = rewriter;
@@ -124,7 +129,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     }
 
     private CostedPlan optimize(Rel bound, boolean firstRowOnly) {
-        Rel query = QueryNormalizer.apply(bound, rules);
+        Rel query = QueryNormalizer.apply(expansion.apply(bound), rules);
         CostedPlan fast =
                 rules.contains(PlannerRule.FAST_PATH) ? FastPath.plan(query, compiler()) : null;
         if (fast != null) {

@@ -14,29 +14,42 @@ import io.quorate.sql.algebra.BoundTable;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableAccess;
+import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.optimize.range.KnownValues;
+import io.quorate.sql.optimize.tree.TreeExpansion;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Plans one statement: what it writes, around the queries that [QueryPlanner] optimizes.
 final class StatementPlanner {
     /// Makes a query planner, given how to plan the statements in WITH that change rows.
     interface QueryPlanners {
-        QueryPlanner create(Function<BoundStatement, PlanNode> changes);
+        QueryPlanner create(
+                Function<BoundStatement, PlanNode> changes, UnaryOperator<Rel> expansion);
     }
 
     private final QueryPlanners planners;
     private final QueryPlanner queries;
 
-    StatementPlanner(QueryPlanners planners) {
+    private final KnownValues known;
+    private final TreeExpansion trees;
+    private boolean readsTrees;
+
+    StatementPlanner(QueryPlanners planners, KnownValues known) {
         this.planners = planners;
-        this.queries = planners.create(this::change);
+        this.known = known;
+        this.trees = new TreeExpansion(known);
+        this.queries =
+                planners.create(this::change, query -> readsTrees ? trees.apply(query) : query);
     }
 
     ScalarCompiler compiler() {
@@ -52,6 +65,8 @@ final class StatementPlanner {
                     case BoundDelete delete -> PhysicalPlan.Kind.DELETE;
                     case BoundMerge merge -> PhysicalPlan.Kind.MERGE;
                 };
+        TableAccess named = TableAccess.of(statement);
+        readsTrees = named.readsTrees();
         PlanNode root = change(statement);
         return new PhysicalPlan(
                 kind,
@@ -60,8 +75,9 @@ final class StatementPlanner {
                 statement instanceof BoundQuery query && query.locks(),
                 statement.columns(),
                 statement.parameterTypes(),
-                TableAccess.of(statement),
-                queries.planning());
+                trees.access(named),
+                queries.planning(),
+                trees.pruning(statement));
     }
 
     private PlanNode change(BoundStatement statement) {
@@ -88,9 +104,17 @@ final class StatementPlanner {
 
     private PlanNode insert(BoundInsert insert) {
         PlanNode source = queries.plan(insert.source());
+        BoundConflict conflict = insert.conflict();
         return new PlanNode.Insert(
                 source,
-                table(insert.reached()),
+                table(
+                        insert.reached(),
+                        tree ->
+                                conflict != null
+                                                && tree.movesRowsBy(
+                                                        positions(conflict.assignments()))
+                                        ? trees.allOf(tree)
+                                        : trees.membersTaking(tree, insert.source())),
                 conflict(insert.conflict()),
                 returning(insert.returns(), insert.returning()),
                 source.rows());
@@ -123,7 +147,12 @@ final class StatementPlanner {
         PlanNode source = queries.plan(update.source());
         return new PlanNode.Update(
                 source,
-                table(update.reached()),
+                table(
+                        update.reached(),
+                        tree ->
+                                tree.movesRowsBy(positions(update.assignments()))
+                                        ? trees.allOf(tree)
+                                        : trees.membersRead(tree)),
                 positions(update.assignments()),
                 values(update.assignments()),
                 returning(update.returns(), update.returning()),
@@ -134,7 +163,7 @@ final class StatementPlanner {
         PlanNode source = queries.plan(delete.source());
         return new PlanNode.Delete(
                 source,
-                table(delete.reached()),
+                table(delete.reached(), trees::membersRead),
                 returning(delete.returns(), delete.returning()),
                 source.rows());
     }
@@ -162,14 +191,36 @@ final class StatementPlanner {
                             condition == null ? null : compiler.compile(condition),
                             action));
         }
-        return new PlanNode.Merge(source, table(merge.reached()), branches, source.rows());
+        return new PlanNode.Merge(
+                source,
+                table(
+                        merge.reached(),
+                        tree ->
+                                merge.branches().stream()
+                                                .anyMatch(branch -> routes(branch.action(), tree))
+                                        ? trees.allOf(tree)
+                                        : trees.membersRead(tree)),
+                branches,
+                source.rows());
+    }
+
+    private static boolean routes(MergeAction action, TableTree tree) {
+        return action instanceof MergeAction.Insert
+                || (action instanceof MergeAction.Update update
+                        && tree.movesRowsBy(positions(update.assignments())));
     }
 
     /// The first of the tables, with what foreign keys ask of it and the others.
-    private PlanNode.ChangedTable table(List<BoundTable> reached) {
+    private PlanNode.ChangedTable table(
+            List<BoundTable> reached, Function<TableTree, BitSet> members) {
         // The queries of referential actions do not count towards the statement's path and cost.
-        return new ChangedTables(compiler(), query -> planners.create(this::change).plan(query))
-                .plan(reached);
+        return new ChangedTables(
+                        compiler(),
+                        query ->
+                                planners.create(this::change, new TreeExpansion(known)::apply)
+                                        .plan(query),
+                        trees)
+                .plan(reached, members);
     }
 
     private @Nullable List<Scalar> returning(boolean returns, List<Expr> expressions) {

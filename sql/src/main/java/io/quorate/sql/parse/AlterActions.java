@@ -122,6 +122,12 @@ final class AlterActions {
             tokens.expect("owner", "to");
             return new AlterAction.OwnerTo(grammar.names.role(), position);
         }
+        if (tokens.accept("inherit")) {
+            return new AlterAction.Inherit(grammar.names.qualified(), position);
+        }
+        if (tokens.accept("no", "inherit")) {
+            return new AlterAction.NoInherit(grammar.names.qualified(), position);
+        }
         return switch (tokens.peek().text()) {
             case "add" -> add(position);
             case "drop" -> drop(position);
@@ -325,8 +331,8 @@ final class AlterActions {
     private AlterAction unsupported(int position) {
         String words =
                 tokens.expectAny(
-                        "enable", "disable", "force", "no", "inherit", "cluster", "replica", "of",
-                        "not", "options", "depends");
+                        "enable", "disable", "force", "no", "cluster", "replica", "of", "not",
+                        "options", "depends");
         int depth = 0;
         StringBuilder action = new StringBuilder(words);
         while (!tokens.at(TokenKind.END) && !(depth == 0 && tokens.atAny(";", ","))) {

@@ -221,6 +221,9 @@ final class UtilityStatements {
     Statement admin() {
         int position = tokens.next().position();
         if (tokens.acceptWord("upgrade")) {
+            if (tokens.acceptWord("partitions")) {
+                return new UtilityStatement.UpgradePartitions(position);
+            }
             tokens.expect("catalog");
             return new UtilityStatement.UpgradeCatalog(position);
         }

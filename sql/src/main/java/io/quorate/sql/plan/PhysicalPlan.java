@@ -10,6 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// How a statement is executed, as immutable data. Valid for the schema version it was planned for.
+///
+/// @param pruning null unless a run may need fewer partitions than the plan has
 public record PhysicalPlan(
         Kind kind,
         PlanNode root,
@@ -18,7 +20,8 @@ public record PhysicalPlan(
         List<OutputColumn> columns,
         List<SqlType> parameterTypes,
         TableAccess access,
-        Planning planning) {
+        Planning planning,
+        @Nullable RuntimePruning pruning) {
     /// @param cost the optimizer's estimate for one run; comparable between plans of one statement
     public record Planning(Path path, double cost) {
         /// For a part of a plan that another node made.

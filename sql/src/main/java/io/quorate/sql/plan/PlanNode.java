@@ -7,12 +7,15 @@ import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.algebra.Rel.SetKind;
 import io.quorate.sql.algebra.SortKey;
+import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One step of a plan. Its rows are arrays; [#rows] is how many the planner expects.
@@ -438,12 +441,25 @@ public sealed interface PlanNode {
     /// @param generated in the order in which they are computed
     /// @param viewChecks what the views that the statement goes through ask of its own new rows
     /// @param keys its foreign keys and those that refer to it
+    /// @param members null unless the rows go to, or are in, the tables below it
     record ChangedTable(
             TableRows rows,
             List<GeneratedColumn> generated,
             List<NamedCheck> checks,
             List<NamedCheck> viewChecks,
-            TableKeys keys) {}
+            TableKeys keys,
+            @Nullable Members members) {
+        /// Those that hold its rows.
+        public Collection<ChangedTable> stored() {
+            return members == null ? List.of(this) : members.tables().values();
+        }
+    }
+
+    /// The partitions or inheritors that a change may reach.
+    ///
+    /// @param keys those of the tree, compiled
+    /// @param tables by the number of the member
+    record Members(TableTree tree, List<Scalar> keys, Map<Integer, ChangedTable> tables) {}
 
     /// A column that is computed from the others of its row.
     record GeneratedColumn(int position, boolean hidden, Scalar value) {}

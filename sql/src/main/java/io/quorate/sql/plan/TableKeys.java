@@ -1,5 +1,6 @@
 package io.quorate.sql.plan;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -8,9 +9,12 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.Coercion;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The foreign keys of a table and those that refer to it. Tables may refer to each other in circles,
 /// so this is filled in once all tables of a plan are there; it does not change afterwards.
@@ -20,8 +24,15 @@ public final class TableKeys {
     private List<Dependent> dependents = List.of();
     private boolean filled;
 
-    public TableKeys(TableDescriptor table) {
+    /// Null unless the rows are in tables below this one.
+    private final @Nullable List<TableKeys> members;
+
+    /// Computed when first asked for.
+    private volatile @Nullable List<TableDescriptor> reached;
+
+    public TableKeys(TableDescriptor table, @Nullable List<TableKeys> members) {
         this.table = table;
+        this.members = members;
     }
 
     /// A foreign key of the table.
@@ -30,12 +41,24 @@ public final class TableKeys {
     /// @param index over the referenced columns
     /// @param positions of the referring columns, in the order of the index's columns
     /// @param coercions from each of them to the type of the index's column
+    /// @param partitions null unless the referenced table is partitioned
     public record Reference(
             ForeignKeyDescriptor key,
             TableRows referenced,
             IndexDescriptor index,
             int[] positions,
-            List<Coercion> coercions) {}
+            List<Coercion> coercions,
+            @Nullable ReferencedPartitions partitions) {
+        /// The tables that hold the referenced rows.
+        public List<TableDescriptor> tables() {
+            return partitions == null ? List.of(referenced.table()) : partitions.tables();
+        }
+
+        /// The key in the referenced index; null if no partition could have it.
+        public @Nullable ByteSlice keyOf(@Nullable Object[] values) {
+            return partitions == null ? referenced.prefix(index, values) : partitions.keyOf(values);
+        }
+    }
 
     /// A foreign key that refers to the table.
     ///
@@ -77,23 +100,39 @@ public final class TableKeys {
         return dependents;
     }
 
-    /// This table and all that a change of it may look at or write to.
+    /// The tables that hold its rows.
+    public List<TableDescriptor> tables() {
+        return members == null ? List.of(table) : members.stream().map(TableKeys::table).toList();
+    }
+
+    /// The tables that a change may look at or write to, its own first. A partitioned table is not among them.
     List<TableDescriptor> reached() {
-        if (references.isEmpty() && dependents.isEmpty()) {
-            return List.of(table);
+        List<TableDescriptor> known = reached;
+        if (known == null) {
+            known = findReached();
+            reached = known;
         }
+        return known;
+    }
+
+    private List<TableDescriptor> findReached() {
         Map<Long, TableDescriptor> found = new LinkedHashMap<>();
         Deque<TableKeys> open = new ArrayDeque<>(List.of(this));
-        Map<Long, TableKeys> seen = new LinkedHashMap<>();
+        Set<TableKeys> seen = new HashSet<>();
+        Set<Long> indexes = new HashSet<>();
         while (!open.isEmpty()) {
             TableKeys next = open.remove();
-            if (seen.putIfAbsent(next.table.oid(), next) != null) {
+            if (!seen.add(next)) {
                 continue;
             }
-            found.put(next.table.oid(), next.table);
+            next.tables().forEach(each -> found.put(each.oid(), each));
+            if (next.members != null) {
+                open.addAll(next.members);
+            }
             for (Reference reference : next.references) {
-                TableDescriptor referenced = reference.referenced().table();
-                found.put(referenced.oid(), referenced);
+                if (indexes.add(reference.index().oid())) {
+                    reference.tables().forEach(each -> found.put(each.oid(), each));
+                }
             }
             next.dependents.forEach(dependent -> open.add(dependent.table().keys()));
         }

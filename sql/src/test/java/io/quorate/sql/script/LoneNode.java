@@ -4,11 +4,13 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Disk;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.founding.ClusterEnv;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionDescriptor;
@@ -39,6 +41,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     private final Map<String, Handler<?, ?>> handlers = new ConcurrentHashMap<>();
     private long nextId = 16384;
     private volatile int silentNodes;
+    private volatile int clusterVersion = VersionRange.SUPPORTED.newest();
 
     /// With as much memory as its queries can use.
     public LoneNode() {
@@ -65,6 +68,10 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     /// From now on the cluster has so many other members, which never answer.
     void setSilentNodes(int count) {
         silentNodes = count;
+    }
+
+    void setClusterVersion(int version) {
+        clusterVersion = version;
     }
 
     MemoryStore store() {
@@ -96,7 +103,15 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
                         machine.tasks(),
                         machine.metrics(),
                         halt);
-        return new QuorateSql(env, store, this, meta, this, planner, memory, PROCESSORS);
+        return new QuorateSql(
+                new ClusterEnv(env, this, () -> clusterVersion),
+                store,
+                this,
+                meta,
+                this,
+                planner,
+                memory,
+                PROCESSORS);
     }
 
     @Override

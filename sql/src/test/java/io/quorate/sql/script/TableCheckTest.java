@@ -118,15 +118,15 @@ final class TableCheckTest {
     }
 
     @Test
-    void findsARowOutsideAllPartitions() {
+    void findsARowOutsideItsPartition() {
         Statements.run(
                 session,
                 """
-                DROP TABLE t; CREATE TABLE t (id text PRIMARY KEY) PARTITION BY LIST (id);
-                CREATE TABLE t_a PARTITION OF t FOR VALUES IN ('a'); INSERT INTO t VALUES ('a')
+                DROP TABLE t; CREATE TABLE whole (id text PRIMARY KEY) PARTITION BY LIST (id);
+                CREATE TABLE t PARTITION OF whole FOR VALUES IN ('a'); INSERT INTO t VALUES ('a')
                 """);
         assertConsistent();
-        assertThat(checkWith("b")).contains("XX001", "no partition", "(id)=(b)");
+        assertThat(checkWith("b")).contains("XX001", "partition constraint", "(id)=(b)");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Implication;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
@@ -20,6 +21,7 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -39,6 +41,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds ON CONFLICT: which unique indexes decide, and what happens to the row that is there.
@@ -81,7 +84,15 @@ final class ConflictBinder {
                     case ConflictTarget.Columns columns -> inferred(columns, insert.alias());
                     case ConflictTarget.Constraint constraint -> List.of(named(constraint.name()));
                 };
-        if (arbiters.stream().anyMatch(index -> index.deferral().isDeferrable())) {
+        TableTree tree = changed.tree();
+        // Without a target, the unique indexes that only a partition has decide too.
+        Stream<IndexDescriptor> ofPartitions =
+                target != null || tree == null
+                        ? Stream.empty()
+                        : tree.members().stream()
+                                .flatMap(member -> member.table().indexes().stream());
+        if (Stream.concat(arbiters.stream(), ofPartitions)
+                .anyMatch(index -> index.deferral().isDeferrable())) {
             throw Errors.error(
                     ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                     "ON CONFLICT does not support deferrable unique constraints/exclusion constraints"
@@ -156,6 +167,7 @@ final class ConflictBinder {
     private List<IndexDescriptor> uniqueIndexes() {
         return table.validIndexes().stream()
                 .filter(index -> index.isDistinct() && !index.columnIds().isEmpty())
+                .filter(index -> Hierarchy.isComplete(index, table, binding.context().schema()))
                 .toList();
     }
 
@@ -238,7 +250,8 @@ final class ConflictBinder {
 
     private IndexDescriptor named(Name name) {
         for (IndexDescriptor index : table.indexes()) {
-            if (name.text().equals(index.constraint())) {
+            if (name.text().equals(index.constraint())
+                    && Hierarchy.isComplete(index, table, binding.context().schema())) {
                 return index;
             }
         }

@@ -75,7 +75,9 @@ public final class InsertBinder {
     }
 
     public BoundInsert bind(DataStatement.Insert insert) {
-        Target target = Targets.of(binding, queries, insert.table(), Target.Verb.INSERT);
+        Target target =
+                Targets.of(binding, queries, insert.table(), Target.Verb.INSERT)
+                        .withoutInheritors();
         binding.needs(Right.INSERT, target.named().oid(), 0);
         TableDescriptor table = target.table();
         CommonTables commonTables = new CommonTables(binding, queries, outer);

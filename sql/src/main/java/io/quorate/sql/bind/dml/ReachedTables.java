@@ -1,11 +1,16 @@
 package io.quorate.sql.bind.dml;
 
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.BoundTable;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.TableExpressions;
+import io.quorate.sql.bind.query.TableTrees;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.OperatorBinder;
@@ -13,6 +18,8 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.Schema.Reference;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -20,13 +27,16 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Gathers what constraints ask of a change: those of the table itself, and those of every table that
 /// the actions of foreign keys may reach from it.
 final class ReachedTables {
+    private final Binding binding;
     private final Schema schema;
     private final TableExpressions tableExpressions;
     private final Domains domains;
@@ -34,53 +44,128 @@ final class ReachedTables {
     private final Map<Long, BoundTable> reached = new LinkedHashMap<>();
     private final Deque<TableDescriptor> open = new ArrayDeque<>();
 
+    // Each is bound once for all partitions that need it.
+    private final Map<Long, TableTree> trees = new HashMap<>();
+    private final Map<Long, BoundTable.Dependent> searches = new HashMap<>();
+    private final Map<Long, List<Reference>> referring = new HashMap<>();
+
     private ReachedTables(Binding binding) {
+        this.binding = binding;
         this.schema = binding.context().schema();
         this.tableExpressions = new TableExpressions(binding);
         this.domains = new Domains(binding);
         this.operators = new OperatorBinder(binding, new Coercer(binding));
     }
 
-    /// The table first.
+    /// The target first. If it has members, a foreign key that leads back to its table finds another entry.
     ///
     /// @param changesRows whether rows that are there go or change, rather than only new ones come
     static List<BoundTable> from(Binding binding, Target target, boolean changesRows) {
         ReachedTables tables = new ReachedTables(binding);
-        tables.bind(target.table(), changesRows);
-        tables.reached.computeIfPresent(
-                target.table().oid(), (_, table) -> table.withViewChecks(target.checks()));
+        BoundTable first =
+                tables.bind(target.table(), target.tree(), changesRows)
+                        .withViewChecks(target.checks());
+        if (first.members() == null) {
+            tables.reached.put(target.table().oid(), first);
+        }
         while (!tables.open.isEmpty()) {
             TableDescriptor next = tables.open.remove();
             if (!tables.reached.containsKey(next.oid())) {
-                tables.bind(next, true);
+                tables.reached.put(next.oid(), tables.bind(next, tables.partitionsOf(next), true));
             }
         }
-        return List.copyOf(tables.reached.values());
+        List<BoundTable> all = new ArrayList<>(tables.reached.values());
+        if (first.members() != null) {
+            all.addFirst(first);
+        }
+        return all;
     }
 
-    private void bind(TableDescriptor table, boolean changesRows) {
+    /// Foreign keys reach partitions, but not inheritors.
+    private @Nullable TableTree partitionsOf(TableDescriptor table) {
+        return table.isPartitioned()
+                ? trees.computeIfAbsent(table.oid(), _ -> TableTrees.ofPartitioned(table, binding))
+                : null;
+    }
+
+    private BoundTable bind(TableDescriptor table, @Nullable TableTree tree, boolean changesRows) {
+        if (tree == null) {
+            return stored(table, tableExpressions.checksOf(table), changesRows);
+        }
+        List<BoundTable> members = new ArrayList<>();
+        for (TableTree.Member member : tree.members()) {
+            Cancellation.step();
+            members.add(
+                    stored(
+                            member.table(),
+                            tableExpressions.constraintsOf(member.table()),
+                            changesRows));
+        }
+        return new BoundTable(
+                table,
+                List.of(),
+                tableExpressions.boundsOf(table),
+                List.of(),
+                List.of(),
+                List.of(),
+                new BoundTable.Members(tree, members));
+    }
+
+    private BoundTable stored(
+            TableDescriptor table, List<BoundStatement.BoundCheck> checks, boolean changesRows) {
         List<BoundTable.Reference> references = new ArrayList<>();
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
             TableDescriptor referenced = schema.table(key.referencedTable());
             if (referenced != null) {
-                references.add(new BoundTable.Reference(key, referenced));
+                references.add(new BoundTable.Reference(key, referenced, partitionsOf(referenced)));
             }
         }
+        return new BoundTable(
+                table,
+                tableExpressions.generatedOf(table),
+                checks,
+                List.of(),
+                references,
+                changesRows ? dependentsOf(table) : List.of(),
+                null);
+    }
+
+    private List<BoundTable.Dependent> dependentsOf(TableDescriptor table) {
         List<BoundTable.Dependent> dependents = new ArrayList<>();
-        if (changesRows) {
-            for (Reference reference : schema.referencesTo(table)) {
-                dependents.add(dependent(table, reference));
+        List<TableDescriptor> lineage = Hierarchy.lineage(table, schema);
+        for (int level = 0; level < lineage.size(); level++) {
+            TableDescriptor referenced = lineage.get(level);
+            for (Reference reference :
+                    referring.computeIfAbsent(
+                            referenced.oid(), _ -> Hierarchy.ownReferencesTo(referenced, schema))) {
+                BoundTable.Dependent search =
+                        searches.computeIfAbsent(
+                                reference.key().oid(), _ -> dependent(referenced, reference));
+                ForeignKeyDescriptor key = reference.key();
+                for (int above = level; above > 0; above--) {
+                    key = inPartition(key, lineage.get(above), lineage.get(above - 1));
+                }
+                dependents.add(
+                        new BoundTable.Dependent(
+                                key,
+                                search.table(),
+                                search.rows(),
+                                search.defaults(),
+                                search.domainChecks()));
                 open.add(reference.table());
             }
         }
-        reached.put(
-                table.oid(),
-                new BoundTable(
-                        table,
-                        tableExpressions.generatedOf(table),
-                        tableExpressions.checksOf(table),
-                        references,
-                        dependents));
+        return dependents;
+    }
+
+    private static ForeignKeyDescriptor inPartition(
+            ForeignKeyDescriptor key, TableDescriptor parent, TableDescriptor partition) {
+        IndexDescriptor index =
+                Check.present(
+                        Hierarchy.copyOf(key.referencedIndex(), partition),
+                        "a referenced index is complete");
+        return key.withReferenced(
+                partition.oid(), index.oid(), id -> Hierarchy.columnIn(partition, parent, id).id());
     }
 
     private BoundTable.Dependent dependent(TableDescriptor table, Reference reference) {
@@ -108,7 +193,12 @@ final class ReachedTables {
         Rel rows =
                 new Rel.Filter(
                         tableExpressions.withHidden(
-                                new Rel.Scan(reference.table(), reference.table().name(), true)),
+                                new Rel.Scan(
+                                        reference.table(),
+                                        reference.table().name(),
+                                        true,
+                                        List.of(),
+                                        partitionsOf(reference.table()))),
                         Exprs.and(conditions));
         return new BoundTable.Dependent(key, reference.table(), rows, defaults, domainChecks);
     }

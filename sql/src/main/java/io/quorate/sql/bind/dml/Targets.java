@@ -26,7 +26,8 @@ final class Targets {
     static Target of(Binding binding, QueryBinder queries, QualifiedName name, Target.Verb verb) {
         Relation relation = new FromBinder(binding, queries).relation(name);
         return switch (relation) {
-            case TableDescriptor table when table.query() == null -> Target.of(table);
+            case TableDescriptor table when table.query() == null ->
+                    Target.toChange(table, binding);
             case TableDescriptor view ->
                     throw Errors.error(
                             ErrorCode.WRONG_OBJECT_TYPE,

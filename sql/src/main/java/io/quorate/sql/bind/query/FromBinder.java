@@ -9,6 +9,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.bind.query.RowLocks.Lock;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
@@ -92,6 +93,16 @@ public final class FromBinder {
             List<Scope.Column> hidden = new ArrayList<>(table.hidden());
             hidden.add(column);
             return withNames(List.of(table.withHidden(hidden)), columns);
+        }
+
+        /// For the scan of a table: with the rows of the tables below it.
+        Item over(TableTree tree) {
+            Rel.Scan scan = (Rel.Scan) rel;
+            Scope.Table table = tables.getFirst();
+            return new Item(
+                    new Rel.Scan(tree.root(), scan.alias(), scan.withKey(), List.of(), tree),
+                    List.of(table.withHidden(List.of(TableTrees.tableOid(tree, table.alias())))),
+                    columns);
         }
 
         int width() {
@@ -202,7 +213,12 @@ public final class FromBinder {
             case ViewDescriptor view -> view(view, reference, lock);
             case TablePart part -> rows(Partitions.target(part, binding), reference, lock);
             case TableDescriptor table when table.query() == null ->
-                    rows(Target.of(table), reference, lock);
+                    rows(
+                            Target.of(
+                                    table,
+                                    reference.only() ? null : TableTrees.of(table, false, binding)),
+                            reference,
+                            lock);
             case TableDescriptor materialized -> {
                 if (lock != null && !lock.stored()) {
                     throw Errors.error(
@@ -210,7 +226,7 @@ public final class FromBinder {
                             "cannot lock rows in materialized view \"" + materialized.name() + "\"",
                             reference.position());
                 }
-                yield rows(Target.of(materialized), reference, null);
+                yield rows(Target.of(materialized, null), reference, null);
             }
             case SystemView system -> scan(system, reference.alias(), false);
         };

@@ -38,7 +38,7 @@ public final class Partitions {
                             new Expr.ColumnRef(slot, column.type()),
                             DeclaredType.ofDomain(column.domain())));
         }
-        return new Target(table, part, columns, List.of(fits), List.of(fits), 0, false);
+        return new Target(table, part, columns, List.of(fits), List.of(fits), 0, false, null);
     }
 
     /// A row that no partition takes is refused.

@@ -60,6 +60,18 @@ public final class TableExpressions {
 
     /// What a row of the table must satisfy, in the order in which it is checked.
     public List<BoundCheck> checksOf(TableDescriptor table) {
+        List<BoundCheck> checks = constraintsOf(table);
+        checks.addAll(boundsOf(table));
+        return checks;
+    }
+
+    /// What a row satisfies if it belongs into the partition; nothing for another table.
+    public List<BoundCheck> boundsOf(TableDescriptor table) {
+        return TableTrees.boundsOf(table, binding.context().schema(), this);
+    }
+
+    /// As [#checksOf], for a row that was routed to the table.
+    public List<BoundCheck> constraintsOf(TableDescriptor table) {
         List<CheckDescriptor> sorted = new ArrayList<>(table.checks());
         sorted.sort(Comparator.comparing(CheckDescriptor::name));
         List<BoundCheck> checks = new ArrayList<>(Partitions.routeOf(table, this));
@@ -92,7 +104,8 @@ public final class TableExpressions {
 
     /// A scan that knows the table's hidden columns.
     public Rel.Scan withHidden(Rel.Scan scan) {
-        if (!(scan.relation() instanceof TableDescriptor table)
+        if (scan.tree() != null
+                || !(scan.relation() instanceof TableDescriptor table)
                 || table.visibleColumns().size() == table.columns().size()) {
             return scan;
         }
@@ -142,5 +155,13 @@ public final class TableExpressions {
         Check.that(
                 item.width() == table.columns().size(), "a check stands over the table's columns");
         return condition;
+    }
+
+    /// A stored partition key, over the table's row. Like a constraint, it needs no privilege.
+    Expr ofPartitionKey(String sql, TableDescriptor table) {
+        Expression key = Parser.parseExpression(sql);
+        return coercer.settled(
+                new ExpressionBinder(binding, scopeOf(table), Place.CHECK).bind(key),
+                key.position());
     }
 }

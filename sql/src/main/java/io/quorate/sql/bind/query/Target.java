@@ -6,16 +6,20 @@ import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement writes to: a table, under its own name or seen through views.
@@ -26,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param checks that new rows must satisfy, by the name of the view that asks for them
 /// @param belowBarrier how many of the first conditions are those of a security barrier and the views in it
 /// @param isEmpty whether ONLY leaves out the partitions, which hold all the rows; new rows still go there
+/// @param tree null unless the partitions or inheritors of the table belong to it
 public record Target(
         TableDescriptor table,
         Relation named,
@@ -33,7 +38,8 @@ public record Target(
         List<BoundCheck> conditions,
         List<BoundCheck> checks,
         int belowBarrier,
-        boolean isEmpty) {
+        boolean isEmpty,
+        @Nullable TableTree tree) {
     /// A column under the name that it has there.
     public record Seen(String name, Expr value, DeclaredType declared) {}
 
@@ -54,7 +60,14 @@ public record Target(
         }
     }
 
-    public static Target of(TableDescriptor table) {
+    /// A table to change, with the tables below it.
+    public static Target toChange(TableDescriptor table, Binding binding) {
+        TableDescriptor written = TableTrees.withIdentities(table, binding.context().schema());
+        return of(written, TableTrees.of(written, true, binding));
+    }
+
+    static Target of(TableDescriptor own, @Nullable TableTree tree) {
+        TableDescriptor table = tree == null ? own : tree.root();
         List<Seen> columns = new ArrayList<>();
         for (ColumnDescriptor column : table.visibleColumns()) {
             columns.add(
@@ -63,18 +76,51 @@ public record Target(
                             new Expr.ColumnRef(columns.size(), column.type()),
                             DeclaredType.ofDomain(column.domain())));
         }
-        return new Target(table, table, columns, List.of(), List.of(), 0, false);
+        return new Target(table, table, columns, List.of(), List.of(), 0, false, tree);
     }
 
     /// The target as `reference` names it, with or without ONLY.
     public Target as(TableReference reference) {
+        if (!reference.only() || named instanceof ViewDescriptor) {
+            return this;
+        }
         boolean partitioned =
                 named instanceof TablePart part
                         ? part.partition().parts() != null
-                        : named == table && table.partitioning() != null;
-        return reference.only() && partitioned
-                ? new Target(table, named, columns, conditions, checks, belowBarrier, true)
-                : this;
+                        : table.partitioning() != null || table.isPartitioned();
+        return partitioned
+                ? new Target(table, named, columns, conditions, checks, belowBarrier, true, tree)
+                : withoutInheritors();
+    }
+
+    /// The target for new rows, which do not go to inheritors.
+    public Target withoutInheritors() {
+        TableTree all = tree;
+        if (all == null || all.isPartitioned()) {
+            return this;
+        }
+        TableDescriptor own = all.members().getFirst().table();
+        UnaryOperator<BoundCheck> inRoot =
+                check ->
+                        new BoundCheck(
+                                check.kind(),
+                                check.name(),
+                                TableTrees.inRoot(check.condition(), all));
+        return new Target(
+                own,
+                named == table ? own : named,
+                columns.stream()
+                        .map(column ->
+                                new Seen(
+                                        column.name(),
+                                        TableTrees.inRoot(column.value(), all),
+                                        column.declared()))
+                        .toList(),
+                conditions.stream().map(inRoot).toList(),
+                checks.stream().map(inRoot).toList(),
+                belowBarrier,
+                isEmpty,
+                null);
     }
 
     /// The rows under the names of the target.
@@ -93,6 +139,9 @@ public record Target(
     private FromBinder.Item withPartitions(
             FromBinder from, @Nullable TableAlias alias, boolean withKey) {
         FromBinder.Item scan = from.scan(table, named == table ? alias : null, withKey);
+        if (tree != null) {
+            scan = scan.over(tree);
+        }
         if (named == table) {
             return from.withRowKey(from.withHidden(scan));
         }

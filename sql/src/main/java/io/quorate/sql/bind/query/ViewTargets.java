@@ -63,7 +63,7 @@ public final class ViewTargets {
                 }
                 below = found.target();
             } else if (relation instanceof TableDescriptor table && table.query() == null) {
-                below = Target.of(table);
+                below = Target.toChange(table, inner);
             } else if (relation instanceof TablePart part) {
                 below = Partitions.target(part, inner);
             } else if (relation instanceof SystemView) {
@@ -161,7 +161,8 @@ public final class ViewTargets {
                         conditions,
                         checks,
                         belowBarrier,
-                        below.isEmpty()),
+                        below.isEmpty(),
+                        below.tree()),
                 null,
                 "");
     }

@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Partitioning;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// Descriptors as bytes, in the newest version; all versions are read.
 public final class DescriptorCodec {
     static final int VERSION = 14;
+
+    /// Of a table with an [Inheritance]. All else is written in [#VERSION], which cluster version 2 reads.
+    private static final int WITH_INHERITANCE = 15;
 
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
@@ -112,7 +116,8 @@ public final class DescriptorCodec {
 
     public static ByteSlice write(TableDescriptor table) {
         ByteWriter out = new ByteWriter(256);
-        out.putByte(VERSION);
+        boolean inherits = !table.inheritance().equals(Inheritance.NONE);
+        out.putByte(inherits ? WITH_INHERITANCE : VERSION);
         out.putVarLong(table.oid());
         out.putString(table.schema());
         out.putString(table.name());
@@ -138,6 +143,9 @@ public final class DescriptorCodec {
         }
         PartitionCodec.write(table.partitioning(), out);
         out.putVarInt(table.replicas());
+        if (inherits) {
+            PartitionCodec.write(table.inheritance(), out);
+        }
         return out.toSlice();
     }
 
@@ -190,7 +198,10 @@ public final class DescriptorCodec {
                 query,
                 parts == null ? null : parts.mapKeys(key -> expression(key, version)),
                 statistics,
-                version >= REPLICAS_SINCE ? in.getVarInt() : 0);
+                version >= REPLICAS_SINCE ? in.getVarInt() : 0,
+                version >= WITH_INHERITANCE
+                        ? PartitionCodec.readInheritance(in)
+                        : Inheritance.NONE);
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -320,9 +331,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > VERSION) {
+        if (version < 1 || version > WITH_INHERITANCE) {
             throw new CorruptBytes(
-                    "a descriptor of version " + version + ", this release reads 1 to " + VERSION);
+                    "a descriptor of version "
+                            + version
+                            + ", this release reads 1 to "
+                            + WITH_INHERITANCE);
         }
         return version;
     }

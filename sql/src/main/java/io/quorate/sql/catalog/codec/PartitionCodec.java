@@ -3,6 +3,7 @@ package io.quorate.sql.catalog.codec;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.PartitionIndex;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
@@ -13,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions of a table as part of its descriptor's bytes.
+/// The partitions or the inheritance of a table, as part of its descriptor's bytes.
 final class PartitionCodec {
     /// What tells a value of a bound from MINVALUE, MAXVALUE and NULL.
     private static final int LEAST = 0;
@@ -27,6 +28,7 @@ final class PartitionCodec {
 
     private static final int IN = 1;
     private static final int RANGE = 2;
+    private static final int HASH = 3;
 
     /// Lower codes are the ordinals of [PartitionIndex.Constraint].
     private static final int INHERITED = 3;
@@ -40,11 +42,7 @@ final class PartitionCodec {
         if (partitioning == null) {
             return;
         }
-        out.putByte(
-                switch (partitioning.strategy()) {
-                    case LIST -> 0;
-                    case RANGE -> 1;
-                });
+        writeStrategy(partitioning.strategy(), out);
         DescriptorCodec.writeList(partitioning.keys(), out, (key, to) -> to.putString(key));
         DescriptorCodec.writeList(
                 partitioning.partitions(),
@@ -65,13 +63,7 @@ final class PartitionCodec {
         if (!in.getBoolean()) {
             return null;
         }
-        int code = in.getByte();
-        Strategy strategy =
-                switch (code) {
-                    case 0 -> Strategy.LIST;
-                    case 1 -> Strategy.RANGE;
-                    default -> throw new CorruptBytes("partition strategy " + code);
-                };
+        Strategy strategy = readStrategy(in);
         return new Partitioning(
                 strategy,
                 DescriptorCodec.readList(in, ByteReader::getString),
@@ -89,6 +81,65 @@ final class PartitionCodec {
                                                 ? List.of()
                                                 : DescriptorCodec.readList(
                                                         each, PartitionCodec::readIndex))));
+    }
+
+    static void write(Inheritance inheritance, ByteWriter out) {
+        DescriptorCodec.writeList(inheritance.parents(), out, (oid, to) -> to.putVarLong(oid));
+        Bound bound = inheritance.bound();
+        out.putBoolean(bound != null);
+        if (bound != null) {
+            writeBound(bound, out);
+        }
+        Inheritance.Key key = inheritance.key();
+        out.putBoolean(key != null);
+        if (key != null) {
+            writeStrategy(key.strategy(), out);
+            DescriptorCodec.writeList(key.keys(), out, (sql, to) -> to.putString(sql));
+        }
+        DescriptorCodec.writeList(
+                inheritance.inheritedColumns(), out, (id, to) -> to.putVarInt(id));
+        DescriptorCodec.writeList(
+                inheritance.links(),
+                out,
+                (link, to) -> {
+                    to.putVarLong(link.oid());
+                    to.putVarLong(link.origin());
+                });
+        DescriptorCodec.writeList(inheritance.noInherit(), out, (oid, to) -> to.putVarLong(oid));
+    }
+
+    static Inheritance readInheritance(ByteReader in) {
+        return new Inheritance(
+                DescriptorCodec.readList(in, ByteReader::getVarLong),
+                in.getBoolean() ? readBound(in) : null,
+                in.getBoolean()
+                        ? new Inheritance.Key(
+                                readStrategy(in),
+                                DescriptorCodec.readList(in, ByteReader::getString))
+                        : null,
+                DescriptorCodec.readList(in, ByteReader::getVarInt),
+                DescriptorCodec.readList(
+                        in, each -> new Inheritance.Link(each.getVarLong(), each.getVarLong())),
+                DescriptorCodec.readList(in, ByteReader::getVarLong));
+    }
+
+    private static void writeStrategy(Strategy strategy, ByteWriter out) {
+        out.putByte(
+                switch (strategy) {
+                    case LIST -> 0;
+                    case RANGE -> 1;
+                    case HASH -> 2;
+                });
+    }
+
+    private static Strategy readStrategy(ByteReader in) {
+        int code = in.getByte();
+        return switch (code) {
+            case 0 -> Strategy.LIST;
+            case 1 -> Strategy.RANGE;
+            case 2 -> Strategy.HASH;
+            default -> throw new CorruptBytes("partition strategy " + code);
+        };
     }
 
     private static void writeIndex(PartitionIndex index, ByteWriter out) {
@@ -121,6 +172,11 @@ final class PartitionCodec {
     private static void writeBound(Bound bound, ByteWriter out) {
         switch (bound) {
             case Bound.Default _ -> out.putByte(DEFAULT);
+            case Bound.Hash hash -> {
+                out.putByte(HASH);
+                out.putVarInt(hash.modulus());
+                out.putVarInt(hash.remainder());
+            }
             case Bound.In in -> {
                 out.putByte(IN);
                 out.putVarInt(in.values().size());
@@ -151,6 +207,7 @@ final class PartitionCodec {
         int kind = in.getByte();
         return switch (kind) {
             case DEFAULT -> new Bound.Default();
+            case HASH -> new Bound.Hash(in.getVarInt(), in.getVarInt());
             case IN -> {
                 List<@Nullable String> values = new ArrayList<>();
                 for (int left = in.getVarInt(); left > 0; left--) {

@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.Keys;
@@ -25,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +54,19 @@ public final class Backfill {
         KeyRange range = Keys.ofIndex(table, table.primary());
         try (Transaction.RowCursor cursor = changes.transaction().scan(range, false, 1)) {
             return cursor.next() != null;
+        }
+    }
+
+    /// Hands each row of a table to a check.
+    public static void forEachRow(
+            TableDescriptor table, SchemaTransaction changes, Consumer<@Nullable Object[]> check) {
+        TableRows rows = new TableRows(table);
+        try (Transaction.RowCursor cursor =
+                changes.transaction().scan(Keys.ofIndex(table, table.primary()), false, 0)) {
+            for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
+                Cancellation.step();
+                check.accept(rows.decode(row.key(), row.value()));
+            }
         }
     }
 
@@ -96,15 +109,17 @@ public final class Backfill {
                 });
     }
 
-    /// Writes rows of the visible columns into a table without a primary key, with their index entries.
+    /// Writes rows of the visible columns into an empty table, with their index entries.
     ///
     /// @param hiddenColumns as in [#index]
     /// @return how many
     public long load(
-            TableDescriptor table, Execution source, Consumer<@Nullable Object[]> hiddenColumns) {
+            TableDescriptor table,
+            Supplier<@Nullable Object @Nullable []> source,
+            Consumer<@Nullable Object[]> hiddenColumns) {
         TableLoad load = newLoad(new TableRows(table), table.secondary());
         long count = 0;
-        for (@Nullable Object[] next = source.next(); next != null; next = source.next()) {
+        for (@Nullable Object[] next = source.get(); next != null; next = source.get()) {
             @Nullable Object[] row = Arrays.copyOf(next, table.columns().size());
             hiddenColumns.accept(row);
             load.add(load.newKey(row), row, TableLoad.NO_LINE);

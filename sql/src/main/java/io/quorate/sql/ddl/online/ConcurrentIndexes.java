@@ -37,8 +37,9 @@ public final class ConcurrentIndexes {
     }
 
     /// @param firstStep adds the index as DELETE_ONLY; gives null if nothing is left to do
-    public void create(Supplier<@Nullable Target> firstStep) {
-        run(CREATE, firstStep, (table, index) -> table.index(index.oid()) != null);
+    /// @return what that gave
+    public @Nullable Target create(Supplier<@Nullable Target> firstStep) {
+        return run(CREATE, firstStep, (table, index) -> table.index(index.oid()) != null);
     }
 
     /// @param firstStep marks the index as DROPPING; gives null if nothing is left to do
@@ -80,7 +81,7 @@ public final class ConcurrentIndexes {
 
     /// @param command null for a drop
     /// @param succeeded judges the table afterwards, since another node may have ended the job
-    private void run(
+    private @Nullable Target run(
             @Nullable String command,
             Supplier<@Nullable Target> firstStep,
             BiPredicate<TableDescriptor, IndexDescriptor> succeeded) {
@@ -105,7 +106,7 @@ public final class ConcurrentIndexes {
                                     })
                             .orElse(null);
             if (target == null) {
-                return;
+                return null;
             }
             new IndexJob(schemas, session, target.table(), target.index().oid(), command)
                     .run(command == null);
@@ -120,6 +121,7 @@ public final class ConcurrentIndexes {
                                 "This node was cut off from the cluster, and another one took the job over.")
                         .withHint("Run the statement again.");
             }
+            return target;
         } finally {
             held.forEach(tag -> locks.unlock(tag, IndexJob.LOCK));
         }

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor.State;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
@@ -190,8 +191,7 @@ final class IndexJob {
             return 0;
         }
         @Nullable Object[] row =
-                session.firstRow(
-                        Statements.countRows(Statements.name(table.schema(), table.name())));
+                session.firstRow(Statements.countRows(Relations.ownRows(table, null)));
         return row != null && row[0] instanceof Long count ? count : 0;
     }
 

@@ -11,6 +11,7 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
@@ -51,7 +52,11 @@ public final class RegionListing {
         List<KeyRange> ranges =
                 switch (of) {
                     case null -> List.of(KeyRange.ALL);
-                    case TableDescriptor table -> indexesOf(table);
+                    case TableDescriptor table ->
+                            Hierarchy.withPartitions(table, schema).stream()
+                                    .filter(each -> !each.isPartitioned())
+                                    .flatMap(each -> indexesOf(each).stream())
+                                    .toList();
                     case TablePart part -> indexesOf(part.table());
                     case ViewDescriptor _, SystemView _ ->
                             throw new QuorateException(

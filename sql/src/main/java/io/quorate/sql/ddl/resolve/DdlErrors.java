@@ -33,4 +33,11 @@ public final class DdlErrors {
         return new QuorateException(
                 ErrorCode.INVALID_SCHEMA_NAME, "schema \"" + name + "\" does not exist");
     }
+
+    /// For what only [io.quorate.sql.catalog.Inheritance] can store.
+    public static QuorateException needsInheritance(String feature) {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED, feature + " needs cluster version 3")
+                .withHint("Finish upgrading all nodes first.");
+    }
 }

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -11,6 +12,8 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.Trees;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +47,7 @@ public final class Relations {
         };
     }
 
-    /// The tables that foreign keys in a statement refer to, those that are there.
+    /// The tables that foreign keys in a statement refer to, those that are there, with their partitions.
     public static List<TableDescriptor> referencedTables(Node statement, DdlSession session) {
         List<TableDescriptor> tables = new ArrayList<>();
         Trees.walk(
@@ -60,10 +63,27 @@ public final class Relations {
                                                 name.last(),
                                                 session.searchPath());
                         if (found instanceof TableDescriptor table) {
-                            tables.add(table);
+                            tables.addAll(
+                                    Hierarchy.withPartitions(table, session.changes().known()));
                         }
                     }
                 });
         return tables;
+    }
+
+    /// The rows that a table stores itself, for a statement inside a schema change.
+    public static TableExpression.TableReference ownRows(
+            TableDescriptor table, @Nullable String alias) {
+        return Statements.table(
+                Statements.name(table.schema(), table.name()), table.partitioning() == null, alias);
+    }
+
+    /// Its rows with those of its partitions, but not of its inheritors.
+    public static TableExpression.TableReference rows(
+            TableDescriptor table, @Nullable String alias) {
+        return Statements.table(
+                Statements.name(table.schema(), table.name()),
+                table.partitioning() == null && !table.isPartitioned(),
+                alias);
     }
 }

@@ -322,6 +322,8 @@ final class CatalogDiff {
                 }
             }
         }
+        table.inheritance().keys().forEach(key -> depend(traits, key));
+        table.inheritance().parents().forEach(parent -> depend(traits, parent));
         if (table.partitioning() != null) {
             table.partitioning().allKeys().forEach(key -> depend(traits, key));
         }

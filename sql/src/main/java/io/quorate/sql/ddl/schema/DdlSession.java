@@ -94,6 +94,9 @@ public interface DdlSession {
     /// The first row of a query against the schema as changed so far; null where there is none.
     @Nullable Object @Nullable [] firstRow(Query query);
 
+    /// Begins such a query.
+    Execution rows(Query query);
+
     /// Carries out INSERT, UPDATE or DELETE against the schema as changed so far.
     void change(DataStatement statement);
 

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
@@ -327,6 +328,22 @@ public final class SchemaTransaction {
         takeOver(tables, TableLockMode.EXCLUSIVE, true);
     }
 
+    /// Before a table gains or loses a child. A partitioned table has no writers of its own, so nobody is waited for but
+    /// other schema changes. Its block makes statements check at their snapshot which partitions it has.
+    public void changeChildrenOf(TableDescriptor parent) {
+        takeOver(
+                List.of(parent),
+                parent.isPartitioned()
+                        ? TableLockMode.SHARE_UPDATE_EXCLUSIVE
+                        : TableLockMode.EXCLUSIVE,
+                !parent.isPartitioned());
+    }
+
+    /// Whether descriptors may have an [Inheritance].
+    public boolean allowsInheritance() {
+        return manager.env().clusterVersion() >= Inheritance.CLUSTER_VERSION;
+    }
+
     /// As [#takeOver], for tables whose rows do not matter any more.
     public void takeOverToDiscard(Collection<TableDescriptor> tables) {
         takeOver(tables, TableLockMode.ALTER, false);
@@ -457,6 +474,7 @@ public final class SchemaTransaction {
                         && (created.contains(table.oid())
                                 || emptied.contains(table.primary().storage()));
         return isUnseen
+                && !table.isPartitioned()
                 && table.isCheckedByItself()
                 && !keepsSnapshot
                 && Keys.ofTable(table).stream().noneMatch(transaction::hasTouched);

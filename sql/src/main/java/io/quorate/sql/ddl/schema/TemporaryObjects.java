@@ -191,7 +191,8 @@ public final class TemporaryObjects {
                         change(objects -> withoutTable(objects, table));
                     } else if (table != null
                             && action == OnCommit.DELETE_ROWS
-                            && written.contains(oid)) {
+                            && written.contains(oid)
+                            && !table.isPartitioned()) {
                         TableDescriptor emptied = table.withStorage(ids.getAsLong());
                         change(objects -> objects.with(emptied));
                     }
@@ -200,6 +201,11 @@ public final class TemporaryObjects {
 
     private static SchemaObjects withoutTable(SchemaObjects objects, TableDescriptor table) {
         SchemaObjects rest = objects.without(table);
+        for (TableDescriptor child : objects.tables().values()) {
+            if (child.inheritance().parents().contains(table.oid())) {
+                rest = withoutTable(rest, child);
+            }
+        }
         for (SequenceDescriptor sequence : List.copyOf(objects.sequences().values())) {
             if (sequence.ownerTable() == table.oid()) {
                 rest = rest.without(sequence);

@@ -63,9 +63,9 @@ public final class StatisticsKeeper {
     }
 
     /// A statement changed so many rows of a table.
-    public void changed(TableDescriptor table, long rows) {
+    public void changed(long table, long rows) {
         if (rows > 0) {
-            changed.computeIfAbsent(table.oid(), _ -> new LongAdder()).add(rows);
+            changed.computeIfAbsent(table, _ -> new LongAdder()).add(rows);
         }
     }
 

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.exec.RowConversion;
@@ -22,7 +23,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// ALTER TABLE … ALTER COLUMN and RENAME COLUMN: what changes a column in its place.
-final class ColumnChanges {
+public final class ColumnChanges {
     private ColumnChanges() {}
 
     /// @param value null to drop the default
@@ -76,7 +77,7 @@ final class ColumnChanges {
         }
         Query nulls =
                 Statements.anyRow(
-                        Statements.name(table.schema(), table.name()),
+                        Relations.ownRows(table, null),
                         Expressions.isNull(Expressions.column(column.name())));
         if (!isProvedNotNull(column, table) && session.firstRow(nulls) != null) {
             throw RowConversion.hasNull(table, column);
@@ -151,6 +152,11 @@ final class ColumnChanges {
                         ? each.withDefault(
                                 StoredExpressions.withColumnRenamed(each.defaultSql(), from, to))
                         : each);
+        table =
+                table.withInheritance(
+                        table.inheritance()
+                                .mapKeys(
+                                        key -> StoredExpressions.withColumnRenamed(key, from, to)));
         Partitioning parts = table.partitioning();
         if (parts != null) {
             table =
@@ -170,7 +176,7 @@ final class ColumnChanges {
         return TableChanges.current(session.changes(), found);
     }
 
-    static ColumnDescriptor columnOf(TableDescriptor table, String name) {
+    public static ColumnDescriptor columnOf(TableDescriptor table, String name) {
         ColumnDescriptor column = table.column(name);
         if (column == null) {
             throw new QuorateException(

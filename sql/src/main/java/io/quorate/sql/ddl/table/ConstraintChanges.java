@@ -6,9 +6,11 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.ViewDependencies;
@@ -21,6 +23,7 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statements;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// ALTER TABLE … ADD, VALIDATE, DROP and RENAME CONSTRAINT.
 public final class ConstraintChanges {
@@ -65,7 +68,7 @@ public final class ConstraintChanges {
             DdlSession session) {
         SchemaTransaction changes = session.changes();
         TableDescriptor target = ForeignKeys.referenced(written, found, changes.known(), session);
-        if (written.notValid() && found.partitioning() != null) {
+        if (written.notValid() && (found.partitioning() != null || found.isPartitioned())) {
             throw new QuorateException(
                             ErrorCode.WRONG_OBJECT_TYPE,
                             "cannot add NOT VALID foreign key on partitioned table \""
@@ -75,7 +78,11 @@ public final class ConstraintChanges {
                                     + "\"")
                     .withDetail("This feature is not yet supported on partitioned tables.");
         }
-        changes.blockWrites(List.of(found, target));
+        changes.blockWrites(
+                Stream.concat(
+                                Stream.of(found),
+                                Hierarchy.withPartitions(target, changes.known()).stream())
+                        .toList());
         TableDescriptor table = TableChanges.current(changes, found);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         for (ForeignKeyDescriptor key : builder.buildReferences(table, changes.known())) {
@@ -114,7 +121,7 @@ public final class ConstraintChanges {
             }
             checks.add(check.withValidated(validates));
         }
-        changes.put(table.withChecks(checks));
+        changes.put(builder.withNoInherit(table.withChecks(checks)));
     }
 
     /// VALIDATE CONSTRAINT. Writers have obeyed the constraint since it was added, so they go on
@@ -157,10 +164,11 @@ public final class ConstraintChanges {
         }
     }
 
-    private static void validate(CheckDescriptor check, TableDescriptor table, DdlSession session) {
+    /// 23514 if a row of the table itself violates the check.
+    public static void validate(CheckDescriptor check, TableDescriptor table, DdlSession session) {
         Query violations =
                 Statements.anyRow(
-                        Statements.name(table.schema(), table.name()),
+                        Relations.ownRows(table, null),
                         Expressions.not(Parser.parseExpression(check.expressionSql())));
         if (session.firstRow(violations) != null) {
             throw RowConversion.isViolated(table, check.name());

@@ -160,6 +160,10 @@ public final class Dependents {
             return;
         }
         references.add(reference);
+        if (reference.table().inheritance().originOf(reference.key().oid()) != 0) {
+            // It goes with its parent's.
+            return;
+        }
         note(
                 "constraint "
                         + reference.key().name()

@@ -71,6 +71,15 @@ public record ExpressionUse(
                     }
                 }
             }
+            table.inheritance()
+                    .keys()
+                    .forEach(key ->
+                            add(
+                                    table.oid(),
+                                    owner,
+                                    key,
+                                    List.of(),
+                                    () -> refuse("a partition key")));
             if (table.partitioning() != null) {
                 for (String key : table.partitioning().allKeys()) {
                     add(table.oid(), owner, key, List.of(), () -> refuse("a partition key"));

@@ -1,11 +1,13 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
@@ -15,6 +17,7 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Constraint.ActionKind;
@@ -30,11 +33,13 @@ import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// FOREIGN KEY constraints: from what is written to a descriptor, and the proof that the rows there
 /// are keep it.
-final class ForeignKeys {
+public final class ForeignKeys {
     private ForeignKeys() {}
 
     /// The table that a constraint refers to.
@@ -88,6 +93,7 @@ final class ForeignKeys {
             List<String> columns,
             TableDescriptor table,
             TableDescriptor referenced,
+            Schema schema,
             long oid,
             String name) {
         refuseUnsupported(written);
@@ -101,10 +107,10 @@ final class ForeignKeys {
         List<Integer> columnIds = ids(table, columns);
         List<String> referencedNames =
                 written.referenced().isEmpty()
-                        ? primaryKey(referenced)
+                        ? primaryKey(referenced, schema)
                         : written.referenced().stream().map(Name::text).toList();
         List<Integer> referencedIds = ids(referenced, referencedNames);
-        IndexDescriptor index = uniqueIndex(referenced, referencedIds);
+        IndexDescriptor index = uniqueIndex(referenced, referencedIds, schema);
         if (columnIds.size() != referencedIds.size()) {
             throw new QuorateException(
                     ErrorCode.INVALID_FOREIGN_KEY,
@@ -173,8 +179,8 @@ final class ForeignKeys {
         return ids;
     }
 
-    private static List<String> primaryKey(TableDescriptor table) {
-        if (table.hasHiddenRowId()) {
+    private static List<String> primaryKey(TableDescriptor table, Schema schema) {
+        if (table.hasHiddenRowId() || !Hierarchy.isComplete(table.primary(), table, schema)) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT,
                     "there is no primary key for referenced table \"" + table.name() + "\"");
@@ -186,7 +192,8 @@ final class ForeignKeys {
         return names;
     }
 
-    private static IndexDescriptor uniqueIndex(TableDescriptor table, List<Integer> columnIds) {
+    private static IndexDescriptor uniqueIndex(
+            TableDescriptor table, List<Integer> columnIds, Schema schema) {
         if (new TreeSet<>(columnIds).size() < columnIds.size()) {
             throw new QuorateException(
                     ErrorCode.INVALID_FOREIGN_KEY,
@@ -196,6 +203,7 @@ final class ForeignKeys {
         for (IndexDescriptor index : table.validIndexes()) {
             if (index.isDistinct()
                     && !index.isPartial()
+                    && Hierarchy.isComplete(index, table, schema)
                     && index.columnIds().size() == columnIds.size()
                     && index.columnIds().containsAll(columnIds)) {
                 if (!index.deferral().isDeferrable()) {
@@ -290,7 +298,7 @@ final class ForeignKeys {
     }
 
     /// 23503 where a row refers to nothing.
-    static void validate(
+    public static void validate(
             ForeignKeyDescriptor key,
             TableDescriptor table,
             TableDescriptor referenced,
@@ -351,11 +359,65 @@ final class ForeignKeys {
         return Statements.anyRow(
                 columns,
                 Statements.leftJoin(
-                        Statements.table(Statements.name(table.schema(), table.name()), "c"),
-                        Statements.table(
-                                Statements.name(referenced.schema(), referenced.name()), "p"),
+                        Relations.ownRows(table, "c"),
+                        Relations.rows(referenced, "p"),
                         Expressions.and(matches)),
                 key.full() ? Expressions.or(List.of(orphaned, partlyNull)) : orphaned);
+    }
+
+    /// 23503 if a row refers to one that the partition, or a partition below it, has.
+    ///
+    /// @param referenced a table above the partition
+    public static void requireUnreferenced(
+            TableDescriptor partition,
+            Schema.Reference reference,
+            TableDescriptor referenced,
+            DdlSession session) {
+        ForeignKeyDescriptor key = reference.key();
+        List<Expression> columns = columns("c", reference.table(), key.columnIds());
+        List<Expression> targets = columns("p", referenced, key.referencedColumnIds());
+        List<Expression> matches =
+                IntStream.range(0, columns.size())
+                        .mapToObj(i -> Expressions.binary(columns.get(i), "=", targets.get(i)))
+                        .toList();
+        @Nullable Object[] row =
+                session.firstRow(
+                        Statements.anyRow(
+                                columns,
+                                Statements.innerJoin(
+                                        Relations.rows(reference.table(), "c"),
+                                        Relations.rows(partition, "p"),
+                                        Expressions.and(matches)),
+                                null));
+        if (row == null) {
+            return;
+        }
+        List<ColumnDescriptor> named =
+                key.columnIds().stream()
+                        .map(id ->
+                                reference.table().columns().get(reference.table().positionOf(id)))
+                        .toList();
+        throw new QuorateException(
+                        ErrorCode.FOREIGN_KEY_VIOLATION,
+                        "removing partition \"%s\" violates foreign key constraint \"%s\""
+                                .formatted(partition.name(), key.name()))
+                .withDetail(
+                        "Key (%s)=(%s) is still referenced from table \"%s\"."
+                                .formatted(
+                                        named.stream()
+                                                .map(ColumnDescriptor::name)
+                                                .collect(Collectors.joining(", ")),
+                                        IntStream.range(0, row.length)
+                                                .mapToObj(i ->
+                                                        TypeText.encode(
+                                                                named.get(i).type(),
+                                                                Check.present(
+                                                                        row[i], "it has a match"),
+                                                                session.format()))
+                                                .collect(Collectors.joining(", ")),
+                                        reference.table().name()))
+                .withObject(
+                        ErrorObject.ofConstraint(partition.schema(), partition.name(), key.name()));
     }
 
     private static List<Expression> columns(

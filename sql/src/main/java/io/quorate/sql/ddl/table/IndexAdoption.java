@@ -52,7 +52,7 @@ final class IndexAdoption {
                             "Cannot create a primary key or unique constraint using such an index.")
                     .withPosition(key.position());
         }
-        if (table.partitioning() != null) {
+        if (table.partitioning() != null || table.isPartitioned()) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "ALTER TABLE / ADD CONSTRAINT USING INDEX is not supported on partitioned tables");

@@ -1,16 +1,20 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnOrder;
+import io.quorate.sql.catalog.DefaultNames;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Constraint;
@@ -23,6 +27,7 @@ import io.quorate.sql.parse.ast.TableStatement.IndexElement;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -135,6 +140,64 @@ public final class IndexChanges {
         return new Target(table.oid(), secondary.getLast());
     }
 
+    /// Gives a partition an index like one of its parent, and builds it.
+    ///
+    /// @param isOnline whether to add it empty, as the first step of a concurrent build
+    /// @return the new index
+    public IndexDescriptor copy(
+            IndexDescriptor index,
+            TableDescriptor parent,
+            TableDescriptor partition,
+            boolean isOnline,
+            DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        Map<Integer, Integer> ids = new HashMap<>();
+        List<ColumnDescriptor> columns = new ArrayList<>(partition.columns());
+        int nextId = partition.nextColumnId();
+        for (ColumnDescriptor column : parent.columns()) {
+            if (index.isAbout(column.id()) && column.isHidden()) {
+                ids.put(column.id(), nextId);
+                columns.add(column.withId(nextId++));
+            } else if (index.isAbout(column.id())) {
+                ids.put(column.id(), columnOf(partition, column.name()).id());
+            }
+        }
+        Schema schema = changes.known();
+        String name =
+                DefaultNames.ofIndex(
+                        partition.name(),
+                        parent,
+                        index,
+                        each ->
+                                !schema.isTaken(partition.schema(), each)
+                                        && !partition.hasConstraint(each));
+        long oid = meta.allocateIds(2);
+        IndexDescriptor copy =
+                index.withColumns(id -> Check.present(ids.get(id), "the index is about it"))
+                        .withOid(oid)
+                        .withName(name)
+                        .withStorage(oid + 1, 1)
+                        .withState(IndexDescriptor.State.VALID);
+        TableDescriptor table = partition.withColumns(columns, nextId);
+        if (index.primary()) {
+            refuseSecondPrimaryKey(partition, 0);
+            TableRewrites.rewrite(partition, keyedBy(copy, table), Map.of(), session);
+        } else if (isOnline) {
+            copy = copy.withState(IndexDescriptor.State.DELETE_ONLY);
+            changes.put(
+                    table.withSecondary(
+                                    Stream.concat(table.secondary().stream(), Stream.of(copy))
+                                            .toList())
+                            .compatibleWith(partition));
+        } else {
+            if (copy.deferral().isDeferrable()) {
+                refuseDuplicates(table, copy, session);
+            }
+            add(changes, table, copy, session);
+        }
+        return copy;
+    }
+
     private static ColumnOrder orderOf(IndexElement element) {
         boolean descending = element.direction() == SortItem.Direction.DESCENDING;
         return new ColumnOrder(
@@ -190,9 +253,7 @@ public final class IndexChanges {
             names.add(table.columns().get(position).name());
         }
         @Nullable Object[] values =
-                session.firstRow(
-                        Statements.anyDuplicate(
-                                Statements.name(table.schema(), table.name()), names));
+                session.firstRow(Statements.anyDuplicate(Relations.ownRows(table, null), names));
         if (values != null) {
             @Nullable Object[] row = new Object[table.columns().size()];
             int next = 0;
@@ -234,7 +295,7 @@ public final class IndexChanges {
     }
 
     /// The rows of a table that is taken over move under hidden row ids. Its columns stay NOT NULL.
-    static void dropPrimaryKey(TableDescriptor table, DdlSession session) {
+    public static void dropPrimaryKey(TableDescriptor table, DdlSession session) {
         TableRewrites.rewrite(
                 table, table.withPrimary(TableBuilder.hiddenPrimary(1)), Map.of(), session);
     }

@@ -107,7 +107,8 @@ public final class LikeClause {
             for (CheckDescriptor check : table.checks()) {
                 builder.copiedCheck(
                         new Name(check.name(), clause.position()),
-                        Parser.parseExpression(check.expressionSql()));
+                        Parser.parseExpression(check.expressionSql()),
+                        table.inheritance().noInherit().contains(check.oid()));
             }
         }
         if (includes("INDEXES")) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
@@ -17,12 +18,18 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
 import io.quorate.sql.parse.ast.TableStatement.PartitionBound;
 import io.quorate.sql.parse.ast.TableStatement.PartitionBy;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.partition.PartitionHash;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads how a table is parted, and the bounds of its partitions, which may not overlap.
@@ -32,7 +39,7 @@ public final class PartitionBounds {
     private final DdlSession session;
 
     /// @param table that holds the rows of what is parted
-    PartitionBounds(TableDescriptor table, Partitioning parts, DdlSession session) {
+    public PartitionBounds(TableDescriptor table, Partitioning parts, DdlSession session) {
         this.parts = parts;
         this.session = session;
         for (String key : parts.keys()) {
@@ -47,7 +54,7 @@ public final class PartitionBounds {
                 switch (by.strategy()) {
                     case "list" -> Strategy.LIST;
                     case "range" -> Strategy.RANGE;
-                    case "hash" -> throw DdlErrors.unsupported("PARTITION BY HASH", by.position());
+                    case "hash" -> Strategy.HASH;
                     default ->
                             throw new QuorateException(
                                             ErrorCode.INVALID_PARAMETER_VALUE,
@@ -62,6 +69,11 @@ public final class PartitionBounds {
         List<String> keys = new ArrayList<>();
         for (IndexElement element : by.elements()) {
             keys.add(key(element, table, session));
+            SqlType type = session.typeOfIndexed(element.expression(), false, table);
+            if (strategy == Strategy.HASH && !PartitionHash.supports(type)) {
+                throw DdlErrors.unsupported(
+                        "hash partitioning by type " + type.format(), element.position());
+            }
         }
         return new Partitioning(strategy, keys, List.of());
     }
@@ -87,7 +99,8 @@ public final class PartitionBounds {
                         .withPosition(element.position());
             }
             if (column.isGenerated()) {
-                throw invalid("cannot use generated column in partition key");
+                throw invalid("cannot use generated column in partition key")
+                        .withDetail("Column \"" + name + "\" is a generated column.");
             }
         }
         if (StoredExpressions.columns(element.expression()).isEmpty()) {
@@ -105,13 +118,18 @@ public final class PartitionBounds {
     }
 
     /// A bound that no partition has a part of.
-    Bound bound(String name, PartitionBound written) {
+    public Bound bound(String name, PartitionBound written) {
+        if (written instanceof PartitionBound.Default && parts.strategy() == Strategy.HASH) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    "a hash-partitioned table may not have a default partition");
+        }
         Bound bound =
                 switch (written) {
                     case PartitionBound.Default _ -> new Bound.Default();
                     case PartitionBound.In in -> in(in);
                     case PartitionBound.Range range -> range(name, range);
-                    case PartitionBound.Hash _ -> throw wrongKind();
+                    case PartitionBound.Hash hash -> hash(hash);
                 };
         for (Partition each : parts.partitions()) {
             if (overlap(bound, each.bound())) {
@@ -136,8 +154,47 @@ public final class PartitionBounds {
         return new QuorateException(
                 ErrorCode.INVALID_TABLE_DEFINITION,
                 "invalid bound specification for a "
-                        + (parts.strategy() == Strategy.LIST ? "list" : "range")
+                        + parts.strategy().name().toLowerCase(Locale.ROOT)
                         + " partition");
+    }
+
+    private Bound hash(PartitionBound.Hash written) {
+        if (parts.strategy() != Strategy.HASH) {
+            throw wrongKind();
+        }
+        int modulus = written.modulus();
+        if (modulus <= 0 || written.remainder() >= modulus) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    modulus <= 0
+                            ? "modulus for hash partition must be an integer value greater than zero"
+                            : "remainder for hash partition must be less than modulus");
+        }
+        for (Partition each :
+                parts.partitions().stream()
+                        .sorted(
+                                Comparator.comparingInt(one ->
+                                        one.bound() instanceof Bound.Hash hash
+                                                ? hash.modulus()
+                                                : 0))
+                        .toList()) {
+            if (each.bound() instanceof Bound.Hash other
+                    && Math.max(modulus, other.modulus()) % Math.min(modulus, other.modulus())
+                            != 0) {
+                throw invalid(
+                                "every hash partition modulus must be a factor of the next larger modulus")
+                        .withDetail(
+                                "The new modulus %d is not %s %d, the modulus of existing partition \"%s\"."
+                                        .formatted(
+                                                modulus,
+                                                modulus < other.modulus()
+                                                        ? "a factor of"
+                                                        : "divisible by",
+                                                other.modulus(),
+                                                each.name()));
+            }
+        }
+        return new Bound.Hash(modulus, written.remainder());
     }
 
     private Bound in(PartitionBound.In written) {
@@ -161,9 +218,31 @@ public final class PartitionBounds {
         Bound.Range range =
                 new Bound.Range(limits(written.from(), "FROM"), limits(written.to(), "TO"));
         if (compare(range.from(), range.to()) >= 0) {
-            throw invalid("empty range bound specified for partition \"" + name + "\"");
+            throw invalid("empty range bound specified for partition \"" + name + "\"")
+                    .withDetail(
+                            "Specified lower bound (%s) is greater than or equal to upper bound (%s)."
+                                    .formatted(shown(range.from()), shown(range.to())));
         }
         return range;
+    }
+
+    private String shown(List<Limit> limits) {
+        List<String> all = new ArrayList<>();
+        for (Limit limit : limits) {
+            String text = limit.text();
+            SqlType type = types.get(all.size());
+            String value =
+                    text == null
+                            ? null
+                            : TypeText.encode(type, decoded(text, all.size()), session.format());
+            all.add(
+                    value == null
+                            ? limit.side() < 0 ? "MINVALUE" : "MAXVALUE"
+                            : type.kind() == TypeKind.INT4 && !value.startsWith("-")
+                                    ? value
+                                    : Identifiers.literal(value));
+        }
+        return String.join(", ", all);
     }
 
     private List<Limit> limits(List<Expression> written, String word) {
@@ -218,14 +297,29 @@ public final class PartitionBounds {
     private boolean overlap(Bound one, Bound other) {
         return switch (one) {
             case Bound.Default _ -> other instanceof Bound.Default;
+            case Bound.Hash hash ->
+                    other instanceof Bound.Hash taken
+                            && (hash.remainder() - taken.remainder())
+                                            % Math.min(hash.modulus(), taken.modulus())
+                                    == 0;
             case Bound.In in ->
                     other instanceof Bound.In taken
-                            && in.values().stream().anyMatch(taken.values()::contains);
+                            && in.values().stream()
+                                    .anyMatch(value ->
+                                            taken.values().stream()
+                                                    .anyMatch(each -> isSame(value, each)));
             case Bound.Range range ->
                     other instanceof Bound.Range taken
                             && compare(range.from(), taken.to()) < 0
                             && compare(taken.from(), range.to()) < 0;
         };
+    }
+
+    private boolean isSame(@Nullable String one, @Nullable String other) {
+        Cancellation.step();
+        return one == null || other == null
+                ? Objects.equals(one, other)
+                : Datums.equal(types.getFirst(), decoded(one, 0), decoded(other, 0));
     }
 
     /// As rows are compared.

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
 import io.quorate.sql.catalog.Partitioning.Partition;
@@ -44,7 +45,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes, attaches, detaches and drops partitions. As they are only names for some of a table's rows, making
+/// Makes, attaches, detaches and drops partitions in shared storage, as a cluster must before version 3 is active. As they are only names for some of a table's rows, making
 /// one costs nothing; rows are written when a table becomes a partition or the other way round, and deleted
 /// when a partition is dropped.
 public final class PartitionChanges {
@@ -92,6 +93,11 @@ public final class PartitionChanges {
         }
         session.changes().takeOver(List.of(parent.table()));
         Parted now = parted(of.parent(), session);
+        if (of.bound() instanceof TableStatement.PartitionBound.Hash
+                || (statement.partitionBy() != null
+                        && statement.partitionBy().strategy().equals("hash"))) {
+            throw DdlErrors.needsInheritance("hash partitioning");
+        }
         PartitionBounds bounds = new PartitionBounds(now.table(), now.parts(), session);
         String name = statement.name().last();
         Bound bound = bounds.bound(name, of.bound());
@@ -131,7 +137,8 @@ public final class PartitionChanges {
         changes.put(rules.withSerialDefaults(TableChanges.current(changes, parent.table())));
         Parted now = parted(name, session);
         Expression fits = Parser.parseExpression(now.condition() + now.parts().conditionOf(bound));
-        if (session.firstRow(Statements.anyRow(named(old), Expressions.not(fits))) != null) {
+        if (session.firstRow(Statements.anyRow(Relations.ownRows(old, null), Expressions.not(fits)))
+                != null) {
             throw new QuorateException(
                     ErrorCode.CHECK_VIOLATION,
                     "partition constraint of relation \""
@@ -305,7 +312,9 @@ public final class PartitionChanges {
     public void drop(TablePart part, DdlSession session) {
         refuseReferred(part, session);
         TableDescriptor table = without(part, session);
-        session.change(Statements.delete(named(table), Parser.parseExpression(part.condition())));
+        session.change(
+                Statements.delete(
+                        Relations.ownRows(table, null), Parser.parseExpression(part.condition())));
         rebuildKeysOfDefault(table, part.parent(), session);
     }
 
@@ -340,7 +349,7 @@ public final class PartitionChanges {
     public void truncate(TablePart part, DdlSession session) {
         refuseReferred(part, session);
         session.changes().takeOver(List.of(part.table()));
-        session.change(Statements.delete(named(part), null));
+        session.change(Statements.delete(Statements.table(named(part), null), null));
     }
 
     /// 0A000 for a unique index that does not tell in which partition a row is, as each of them would have
@@ -364,10 +373,18 @@ public final class PartitionChanges {
     }
 
     public static void checkKey(TableDescriptor table, String kind, List<String> columns) {
-        checkKey(table.partitioning(), kind, columns);
+        Inheritance.Key key = table.inheritance().key();
+        checkKey(
+                key == null
+                        ? table.partitioning()
+                        : new Partitioning(key.strategy(), key.keys(), List.of()),
+                table.name(),
+                kind,
+                columns);
     }
 
-    static void checkKey(@Nullable Partitioning parts, String kind, List<String> columns) {
+    static void checkKey(
+            @Nullable Partitioning parts, String table, String kind, List<String> columns) {
         List<Partitioning> open = new ArrayList<>();
         if (parts != null) {
             open.add(parts);
@@ -377,14 +394,28 @@ public final class PartitionChanges {
             for (String key : next.keys()) {
                 if (!StoredExpressions.isColumn(key)) {
                     throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "unsupported " + kind + " constraint with partition key definition");
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "unsupported "
+                                            + kind
+                                            + " constraint with partition key definition")
+                            .withDetail(
+                                    kind
+                                            + " constraints cannot be used when partition keys include expressions.");
                 }
                 if (!columns.containsAll(StoredExpressions.columns(Parser.parseExpression(key)))) {
                     throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "unique constraint on partitioned table must include all partitioning"
-                                    + " columns");
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "unique constraint on partitioned table must include all partitioning"
+                                            + " columns")
+                            .withDetail(
+                                    "%s constraint on table \"%s\" lacks column \"%s\" which is part of the partition key."
+                                            .formatted(
+                                                    kind,
+                                                    table,
+                                                    StoredExpressions.columns(
+                                                                    Parser.parseExpression(key))
+                                                            .iterator()
+                                                            .next()));
                 }
             }
             for (Partition partition : next.partitions()) {
@@ -399,7 +430,10 @@ public final class PartitionChanges {
     ///
     /// @param change as messages call it: `drop column`
     static void refuseChange(TableDescriptor table, String column, String change) {
-        boolean[] used = new boolean[1];
+        boolean[] used = {
+            table.inheritance().keys().stream()
+                    .anyMatch(key -> StoredExpressions.namesColumn(key, column))
+        };
         Partitioning partitioning = table.partitioning();
         if (partitioning != null) {
             partitioning.mapKeys(key -> {
@@ -437,7 +471,7 @@ public final class PartitionChanges {
         }
         Query moved =
                 Statements.anyRow(
-                        Statements.name(rest.schema(), rest.name()),
+                        Statements.table(Statements.name(rest.schema(), rest.name()), null),
                         Parser.parseExpression(parent.parts().conditionOf(bound)));
         if (session.firstRow(moved) != null) {
             throw new QuorateException(

@@ -72,6 +72,7 @@ public final class PartitionIndexes {
         if (statement.unique()) {
             PartitionChanges.checkKey(
                     part.partition().parts(),
+                    part.name(),
                     constraint == PartitionIndex.Constraint.PRIMARY_KEY ? "PRIMARY KEY" : "UNIQUE",
                     statement.elements().stream()
                             .map(TableStatement.IndexElement::expression)

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -30,10 +31,12 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +69,18 @@ public final class TableBuilder {
     private final List<PendingReference> references = new ArrayList<>();
     private int nextColumnId = 1;
 
+    /// The columns of parents that the statement has not defined itself so far.
+    private final Set<String> inherited = new HashSet<>();
+
+    /// How many columns the statement has defined so far.
+    private int definitions;
+
+    /// Those whose parents have different defaults.
+    private final Set<String> conflicting = new TreeSet<>();
+
+    /// The oids of the checks that were built with NO INHERIT.
+    private final List<Long> noInherit = new ArrayList<>();
+
     /// A PRIMARY KEY or UNIQUE constraint.
     record Key(
             @Nullable Name name,
@@ -95,7 +110,7 @@ public final class TableBuilder {
         }
     }
 
-    private record PendingCheck(@Nullable Name name, Expression condition) {}
+    private record PendingCheck(@Nullable Name name, Expression condition, boolean noInherit) {}
 
     /// A FOREIGN KEY whose other table is looked up once this one is there.
     private record PendingReference(Constraint.ForeignKey written, List<String> columns) {}
@@ -155,14 +170,18 @@ public final class TableBuilder {
 
     public void column(ColumnDefinition definition) {
         String name = definition.name().text();
-        refuseTaken(name, definition.position());
+        int known = positionOf(name);
+        if (!inherited.contains(name)) {
+            refuseTaken(name, definition.position());
+        }
         if (definition.collation() != null) {
             DdlErrors.refuseCollation(definition.collation());
         }
         if (definition.type() == null) {
-            throw DdlErrors.unsupported("CREATE TABLE OF", definition.position());
+            options(definition);
+            return;
         }
-        int id = nextColumnId++;
+        int id = known < 0 ? nextColumnId++ : columns.get(known).id();
         SqlType serial = serialType(definition);
         boolean isSerial = serial != null;
         SqlType type =
@@ -182,7 +201,136 @@ public final class TableBuilder {
         for (Constraint constraint : definition.constraints()) {
             column = constrain(column, constraint);
         }
-        columns.add(column);
+        add(column, known);
+    }
+
+    private int positionOf(String name) {
+        return columns.stream().map(ColumnDescriptor::name).toList().indexOf(name);
+    }
+
+    /// @param known the position of the inherited column that it is merged with; -1 for none
+    private void add(ColumnDescriptor column, int known) {
+        if (known < 0) {
+            definitions++;
+            columns.add(column);
+            return;
+        }
+        ColumnDescriptor above = columns.get(known);
+        String name = column.name();
+        if (known == definitions++) {
+            session.notice("00000", "merging column \"" + name + "\" with inherited definition");
+        } else {
+            session.notice(
+                    "00000",
+                    "moving and merging column \"" + name + "\" with inherited definition",
+                    "User-specified column moved to the position of the inherited column.");
+        }
+        requireSameType(above, column, "column");
+        inherited.remove(name);
+        columns.set(known, overridden(above, column.withId(above.id())));
+    }
+
+    /// What a partition says of a column of its parent.
+    private void options(ColumnDefinition definition) {
+        String name = definition.name().text();
+        int known = positionOf(name);
+        if (known < 0) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
+        }
+        ColumnDescriptor above = columns.get(known);
+        ColumnDescriptor column = above.generated(ColumnDescriptor.Generation.NONE, null);
+        for (Constraint constraint : definition.constraints()) {
+            if (constraint instanceof Constraint.Identity
+                    || constraint instanceof Constraint.Generated) {
+                throw new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        (constraint instanceof Constraint.Identity ? "identity" : "generated")
+                                + " columns are not supported on partitions");
+            }
+            column = constrain(column, constraint);
+        }
+        inherited.remove(name);
+        columns.set(known, overridden(above, column));
+    }
+
+    private ColumnDescriptor overridden(ColumnDescriptor above, ColumnDescriptor own) {
+        ColumnDescriptor merged = own.withNotNull(own.notNull() || above.notNull());
+        if (own.defaultSql() == null) {
+            return merged.generated(above.generation(), above.defaultSql());
+        }
+        if (above.isGenerated()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_COLUMN_DEFINITION,
+                    own.isGenerated()
+                            ? "child column \"%s\" specifies generation expression"
+                                    .formatted(own.name())
+                            : "column \"%s\" inherits from generated column but specifies %s"
+                                    .formatted(
+                                            own.name(),
+                                            own.identity() == Identity.NONE
+                                                    ? "default"
+                                                    : "identity"));
+        }
+        conflicting.remove(own.name());
+        return merged;
+    }
+
+    /// Takes over the columns of a parent, before the table's own. Identities stay with the parent.
+    public void inherit(TableDescriptor parent) {
+        for (ColumnDescriptor each : parent.visibleColumns()) {
+            ColumnDescriptor column =
+                    (each.identity() == Identity.NONE
+                                    ? each
+                                    : each.withIdentity(Identity.NONE).withDefault(null))
+                            .withMissing(null);
+            int known = positionOf(column.name());
+            if (known < 0) {
+                columns.add(column.withId(nextColumnId++));
+                inherited.add(column.name());
+                continue;
+            }
+            ColumnDescriptor first = columns.get(known);
+            session.notice(
+                    "00000",
+                    "merging multiple inherited definitions of column \"" + column.name() + "\"");
+            requireSameType(first, column, "inherited column");
+            if (first.isGenerated() != column.isGenerated()) {
+                throw new QuorateException(
+                        ErrorCode.DATATYPE_MISMATCH,
+                        "inherited column \"" + column.name() + "\" has a generation conflict");
+            }
+            if (first.defaultSql() != null
+                    && column.defaultSql() != null
+                    && !first.defaultSql().equals(column.defaultSql())) {
+                conflicting.add(column.name());
+            }
+            columns.set(
+                    known,
+                    first.withNotNull(first.notNull() || column.notNull())
+                            .withDefault(
+                                    first.defaultSql() == null
+                                            ? column.defaultSql()
+                                            : first.defaultSql()));
+        }
+    }
+
+    private static void requireSameType(
+            ColumnDescriptor first, ColumnDescriptor second, String noun) {
+        if (!first.hasTypeOf(second)) {
+            throw new QuorateException(
+                            ErrorCode.DATATYPE_MISMATCH,
+                            noun + " \"" + first.name() + "\" has a type conflict")
+                    .withDetail(first.type().format() + " versus " + second.type().format());
+        }
+    }
+
+    /// The ids of the columns that only parents define.
+    public List<Integer> inheritedColumns() {
+        return columns.stream()
+                .filter(column -> inherited.contains(column.name()))
+                .map(ColumnDescriptor::id)
+                .toList();
     }
 
     private void refuseTaken(String columnName, int position) {
@@ -196,6 +344,10 @@ public final class TableBuilder {
 
     /// A column taken over from elsewhere; its number is given here.
     void copiedColumn(ColumnDescriptor column, int position) {
+        if (inherited.contains(column.name())) {
+            add(column, positionOf(column.name()));
+            return;
+        }
         refuseTaken(column.name(), position);
         columns.add(column.withId(nextColumnId++));
     }
@@ -215,8 +367,8 @@ public final class TableBuilder {
                 numbered.withNotNull(true).withDefault(nextOf(sequence)).withIdentity(identity));
     }
 
-    void copiedCheck(Name name, Expression condition) {
-        checks.add(new PendingCheck(name, condition));
+    void copiedCheck(Name name, Expression condition, boolean isNoInherit) {
+        checks.add(new PendingCheck(name, condition, isNoInherit));
     }
 
     void copiedKey(Key key) {
@@ -262,9 +414,31 @@ public final class TableBuilder {
 
     private void check(Constraint.Check check) {
         if (check.noInherit()) {
-            throw DdlErrors.unsupported("NO INHERIT", check.position());
+            requireInheritance();
         }
-        checks.add(new PendingCheck(check.name(), check.condition()));
+        checks.add(new PendingCheck(check.name(), check.condition(), check.noInherit()));
+    }
+
+    private void requireInheritance() {
+        if (!session.changes().allowsInheritance()) {
+            throw DdlErrors.needsInheritance("NO INHERIT");
+        }
+    }
+
+    /// The table with the marks of the checks that [#buildChecks] has made.
+    public TableDescriptor withNoInherit(TableDescriptor table) {
+        if (!noInherit.isEmpty() && (table.isPartitioned() || table.partitioning() != null)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    "cannot add NO INHERIT constraint to partitioned table \""
+                            + table.name()
+                            + "\"");
+        }
+        Inheritance marked = table.inheritance();
+        for (long check : noInherit) {
+            marked = marked.withNoInherit(check);
+        }
+        return noInherit.isEmpty() ? table : table.withInheritance(marked);
     }
 
     public List<SequenceDescriptor> sequences() {
@@ -285,6 +459,12 @@ public final class TableBuilder {
 
     /// The new table, without its checks, and with its defaults not bound yet.
     public TableDescriptor build() {
+        for (String name : conflicting) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_COLUMN_DEFINITION,
+                            "column \"" + name + "\" inherits conflicting default values")
+                    .withHint("To resolve the conflict, specify a default explicitly.");
+        }
         List<Key> all = Stream.concat(keys.stream(), copiedKeys.stream()).toList();
         Key primaryKey = null;
         for (Key key : all) {
@@ -331,6 +511,9 @@ public final class TableBuilder {
                             newIds.getAsLong(),
                             name,
                             session.definitions().check(check.condition(), table)));
+            if (check.noInherit()) {
+                noInherit.add(built.getLast().oid());
+            }
         }
         return built;
     }
@@ -347,6 +530,7 @@ public final class TableBuilder {
                             reference.columns(),
                             itself,
                             ForeignKeys.referenced(written, itself, schema, session),
+                            schema,
                             newIds.getAsLong(),
                             name != null
                                     ? name.text()
@@ -426,7 +610,7 @@ public final class TableBuilder {
         return names.stream().map(name -> columnOf(name, of, position).id()).toList();
     }
 
-    static IndexDescriptor hiddenPrimary(int keyId) {
+    public static IndexDescriptor hiddenPrimary(int keyId) {
         return new IndexDescriptor(0, keyId, "", true, true, List.of(), null);
     }
 

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The actions of ALTER TABLE, one at a time.
@@ -151,11 +152,7 @@ public final class TableChanges {
             case AlterAction.OwnerTo change ->
                     Ownership.change(table.oid(), change.owner(), session);
             case AlterAction.AlterType _ ->
-                    TypeChanges.apply(
-                            step.stream().map(AlterAction.AlterType.class::cast).toList(),
-                            table,
-                            original,
-                            session);
+                    changeTypes(step, List.of(table), _ -> original, session);
             case AlterAction.DropExpression drop ->
                     IdentityChanges.dropExpression(drop, table, session);
             case AlterAction.AddIdentity add ->
@@ -168,9 +165,42 @@ public final class TableChanges {
             case AlterAction.AttachPartition _,
                     AlterAction.DetachPartition _,
                     AlterAction.AttachIndex _,
+                    AlterAction.Inherit _,
+                    AlterAction.NoInherit _,
                     AlterAction.Unsupported _ ->
                     throw DdlErrors.unsupported("this form of ALTER TABLE", action.position());
         }
+    }
+
+    /// The ALTER TYPE step for a table and those below it.
+    ///
+    /// @param originals gives a table as it was before the statement
+    public static void changeTypes(
+            List<AlterAction> step,
+            List<TableDescriptor> tables,
+            UnaryOperator<TableDescriptor> originals,
+            DdlSession session) {
+        TypeChanges.apply(
+                step.stream().map(AlterAction.AlterType.class::cast).toList(),
+                tables,
+                originals,
+                session);
+    }
+
+    /// Adds a column of a parent to a table that is taken over. An identity fills the rows, and stays with the parent.
+    public static void inheritColumn(
+            ColumnDescriptor above, TableDescriptor table, DdlSession session) {
+        ColumnDescriptor column = above.withId(table.nextColumnId()).withMissing(null);
+        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+        columns.add(table.visibleColumns().size(), column);
+        fill(
+                column,
+                table,
+                table.change()
+                        .columns(columns)
+                        .inheritance(table.inheritance().withColumn(column.id(), true))
+                        .build(),
+                session);
     }
 
     private static void setStorage(
@@ -237,6 +267,8 @@ public final class TableChanges {
         TableDescriptor changed = table.withColumns(columns, builder.nextColumnId());
         fill(column, table, changed, session);
         for (TableBuilder.Key key : builder.keys()) {
+            PartitionChanges.checkKey(
+                    table, key.primary() ? "PRIMARY KEY" : "UNIQUE", key.columns());
             constraints.addKey(builder, key, current(changes, found), session);
         }
         return builder;
@@ -317,7 +349,7 @@ public final class TableChanges {
         dropColumn(name, true, found, session);
     }
 
-    private static void dropColumn(
+    public static void dropColumn(
             String name, boolean cascade, TableDescriptor found, DdlSession session) {
         PartitionChanges.refuseChange(found, name, "drop column");
         SchemaTransaction changes = session.changes();

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -28,17 +29,39 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /// ALTER TABLE … ALTER COLUMN … TYPE, all of one statement at once: their expressions see the row as it
 /// was. What stands on the columns (indexes, CHECKs, foreign keys) is judged anew by the new types.
 final class TypeChanges {
     private TypeChanges() {}
 
-    /// @param original the table before the statement, with the columns that it has dropped since
+    /// @param tables a table and those below it. Foreign keys are checked once all have changed
+    /// @param originals gives a table as it was before the statement, with the columns that it has dropped since
     static void apply(
+            List<AlterType> actions,
+            List<TableDescriptor> tables,
+            UnaryOperator<TableDescriptor> originals,
+            DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        List<TableDescriptor> rewritten = new ArrayList<>();
+        for (TableDescriptor table : tables) {
+            if (change(actions, table, originals.apply(table), tables.size() == 1, session)) {
+                rewritten.add(table);
+            }
+        }
+        tables.forEach(
+                table -> checkReferences(TableChanges.current(changes, table), changes.known()));
+        rewritten.forEach(table ->
+                validateReferences(actions, TableChanges.current(changes, table), session));
+    }
+
+    /// Returns whether the rows were rewritten.
+    private static boolean change(
             List<AlterType> actions,
             TableDescriptor found,
             TableDescriptor original,
+            boolean isAlone,
             DdlSession session) {
         SchemaTransaction changes = session.changes();
         for (AlterType action : actions) {
@@ -77,13 +100,15 @@ final class TypeChanges {
                 session.checkDefault(old, columnOf(after, action));
             }
         }
-        checkReferences(after, changes.known());
+        if (isAlone) {
+            checkReferences(after, changes.known());
+        }
         if (using.isEmpty() && keepsRows(before, after)) {
             changes.put(after);
-            return;
+            return false;
         }
         TableRewrites.rewrite(source, after, using, session);
-        validateReferences(actions, after, session);
+        return true;
     }
 
     private static ColumnDescriptor columnOf(TableDescriptor table, AlterType action) {
@@ -141,7 +166,7 @@ final class TypeChanges {
             for (ForeignKeyDescriptor key : table.foreignKeys()) {
                 TableDescriptor referenced = schema.table(key.referencedTable());
                 if (key.columnIds().contains(columnId) && referenced != null) {
-                    concerned.add(referenced);
+                    concerned.addAll(Hierarchy.withPartitions(referenced, schema));
                 }
             }
             for (Schema.Reference reference : schema.referencesTo(table)) {

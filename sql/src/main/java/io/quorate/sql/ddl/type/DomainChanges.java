@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -103,8 +104,7 @@ public final class DomainChanges {
                         column.domain() == domain.oid()
                                 && session.firstRow(
                                                 Statements.anyRow(
-                                                        Statements.name(
-                                                                table.schema(), table.name()),
+                                                        Relations.ownRows(table, null),
                                                         condition.apply(column)))
                                         != null;
                 if (breaks) {

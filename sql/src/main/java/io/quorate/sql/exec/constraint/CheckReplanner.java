@@ -31,8 +31,13 @@ final class CheckReplanner {
 
     boolean isOutdated(Pending check) {
         return switch (check) {
-            case Referring each -> isOutdated(each.reference().referenced().table());
-            case Gone each -> isOutdated(each.dependent().table().rows().table());
+            case Referring each ->
+                    isOutdated(each.reference().referenced().table())
+                            || each.reference().tables().stream().anyMatch(this::isOutdated);
+            case Gone each ->
+                    isOutdated(each.dependent().table().rows().table())
+                            || each.dependent().table().keys().tables().stream()
+                                    .anyMatch(this::isOutdated);
             case Distinct _ -> false;
         };
     }

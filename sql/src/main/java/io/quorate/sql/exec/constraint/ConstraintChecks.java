@@ -194,6 +194,30 @@ public final class ConstraintChecks {
         }
     }
 
+    /// A row has left a partition for another, where it counts as inserted. For a foreign key that does not cover both, it
+    /// is deleted.
+    ///
+    /// @param newRow with the columns of `from`
+    public void moved(
+            PlanNode.ChangedTable from,
+            PlanNode.ChangedTable to,
+            @Nullable Object[] oldRow,
+            @Nullable Object[] newRow) {
+        for (TableKeys.Dependent dependent : from.keys().dependents()) {
+            if (hasAll(oldRow, dependent.referenced())) {
+                boolean stays =
+                        to.keys().dependents().stream()
+                                .anyMatch(other -> other.key().oid() == dependent.key().oid());
+                queue(
+                        new Gone(
+                                from,
+                                dependent,
+                                only(oldRow, dependent.referenced()),
+                                stays ? only(newRow, dependent.referenced()) : null));
+            }
+        }
+    }
+
     private boolean hasPendingCheck(ByteSlice rowKey, @Nullable DeferredChecks deferred) {
         if (referringKeys == null) {
             referringKeys =

@@ -102,7 +102,9 @@ final class PendingCodec {
     }
 
     private static void collect(ChangedTable table, Map<Long, ChangedTable> found) {
-        if (found.putIfAbsent(table.rows().table().oid(), table) == null) {
+        if (table.members() != null) {
+            table.stored().forEach(member -> collect(member, found));
+        } else if (found.putIfAbsent(table.rows().table().oid(), table) == null) {
             table.keys().dependents().forEach(dependent -> collect(dependent.table(), found));
         }
     }

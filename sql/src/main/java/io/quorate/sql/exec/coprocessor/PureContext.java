@@ -14,9 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// What functions find at a region, where there is no session: one that asks for it makes the region give
 /// up.
 public final class PureContext implements CallContext {
-    public static final PureContext INSTANCE = new PureContext();
+    public static final PureContext INSTANCE = new PureContext(null);
 
-    private PureContext() {}
+    private final @Nullable SessionFormat format;
+
+    private PureContext(@Nullable SessionFormat format) {
+        this.format = format;
+    }
+
+    /// One that knows a session's formats and the time of its transaction, and nothing else.
+    public static PureContext at(SessionFormat format) {
+        return new PureContext(format);
+    }
 
     private static QuorateException noSession() {
         return new QuorateException(
@@ -25,7 +34,7 @@ public final class PureContext implements CallContext {
 
     @Override
     public long transactionMicros() {
-        throw noSession();
+        return format().transactionMicros();
     }
 
     @Override
@@ -51,7 +60,10 @@ public final class PureContext implements CallContext {
     /// Never a default: a function that reads a setting must not be folded or pushed down with another value.
     @Override
     public SessionFormat format() {
-        throw noSession();
+        if (format == null) {
+            throw noSession();
+        }
+        return format;
     }
 
     @Override

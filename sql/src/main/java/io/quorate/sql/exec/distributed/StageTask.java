@@ -94,7 +94,8 @@ final class StageTask {
                         List.of(),
                         List.of(),
                         TableAccess.NONE,
-                        PhysicalPlan.Planning.NONE);
+                        PhysicalPlan.Planning.NONE,
+                        null);
         ExecutionContext context = ExecutionContext.ofPart(transaction, workspace);
         try (Execution rows = new CompiledPlan(plan).startStage(context, this::rowsOf)) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {

@@ -20,6 +20,7 @@ import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.plan.ReferencedPartitions;
 import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.Coercion;
@@ -115,16 +116,20 @@ public final class ConstraintChecker {
         List<Referring> own = new ArrayList<>();
         List<Referring> others = new ArrayList<>();
         for (Referring each : referring) {
-            (each.reference().key().referencedTable() == each.table().rows().table().oid()
-                            ? own
-                            : others)
-                    .add(each);
+            (refersToItself(each) ? own : others).add(each);
         }
         referring.clear();
         referring.addAll(others);
         frame.context().transaction().endStatement();
         lookUp(frame);
         referring.addAll(own);
+    }
+
+    private static boolean refersToItself(Referring row) {
+        long table = row.table().rows().table().oid();
+        ReferencedPartitions partitions = row.reference().partitions();
+        return row.reference().key().referencedTable() == table
+                || (partitions != null && partitions.contains(table));
     }
 
     private void handle(Gone change, Action action, Frame frame) {
@@ -210,7 +215,7 @@ public final class ConstraintChecker {
     private static boolean follow(Gone change, Action action, TargetRows targets, Frame frame) {
         boolean stillReferring = false;
         TableKeys.Dependent dependent = change.dependent();
-        RowWriter writer = new RowWriter(dependent.table(), frame);
+        TableWriter writer = TableWriter.of(dependent.table(), frame);
         int width = dependent.table().rows().table().columns().size();
         for (@Nullable Object[] target : targets.rows()) {
             Cancellation.step();
@@ -222,9 +227,7 @@ public final class ConstraintChecker {
             }
             @Nullable Object[] newRow = oldRow.clone();
             set(change, action, newRow, frame);
-            writer.checkForTable(newRow);
-            ByteSlice newKey =
-                    dependent.table().rows().table().hasHiddenRowId() ? key : writer.newKey(newRow);
+            ByteSlice newKey = writer.checkUpdate(key, newRow);
             writer.removeOld(key, oldRow, newKey, newRow);
             writer.writeNew(key, oldRow, newKey, newRow);
             stillReferring |=
@@ -294,7 +297,7 @@ public final class ConstraintChecker {
         lock(wanted, frame);
     }
 
-    /// Null if a value is outside the range of the key's type.
+    /// Null if a value is outside the range of the key's type, or of all partitions.
     private static @Nullable ByteSlice keyOf(Referring row, Frame frame) {
         TableKeys.Reference reference = row.reference();
         @Nullable Object[] values = values(row.row(), reference.positions());
@@ -308,7 +311,7 @@ public final class ConstraintChecker {
                 throw error;
             }
         }
-        return reference.referenced().prefix(reference.index(), values);
+        return reference.keyOf(values);
     }
 
     private static void lock(Map<ByteSlice, List<Referring>> wanted, Frame frame) {

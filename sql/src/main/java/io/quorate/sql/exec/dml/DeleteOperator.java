@@ -23,7 +23,7 @@ public final class DeleteOperator extends ChangeOperator {
     void change() {
         int width = node.table().rows().table().columns().size();
         TargetRows targets = TargetRows.of(node.input(), input, width, RowLock.UPDATE, frame());
-        RowWriter writer = new RowWriter(node.table(), frame());
+        TableWriter writer = TableWriter.of(node.table(), frame());
         for (@Nullable Object[] source : targets.rows()) {
             Cancellation.step();
             writer.delete(targets.keyOf(source), Arrays.copyOf(source, width));

@@ -21,7 +21,7 @@ public final class InsertOperator extends ChangeOperator {
 
     @Override
     void change() {
-        RowWriter writer = new RowWriter(node.table(), frame());
+        TableWriter writer = TableWriter.of(node.table(), frame());
         if (node.input() instanceof PlanNode.Values) {
             input.open();
             try {
@@ -40,7 +40,7 @@ public final class InsertOperator extends ChangeOperator {
         rows.close();
     }
 
-    private void insert(RowWriter writer, @Nullable Object[] given) {
+    private void insert(TableWriter writer, @Nullable Object[] given) {
         Cancellation.step();
         @Nullable Object[] row = writer.own(given);
         writer.check(row);

@@ -48,7 +48,7 @@ public final class MergeOperator extends ChangeOperator {
 
     @Override
     void change() {
-        RowWriter writer = new RowWriter(node.table(), frame());
+        TableWriter writer = TableWriter.of(node.table(), frame());
         Workspace workspace = frame().run().workspace();
         try (HeldRows changes = workspace.holdRows();
                 Account takenKeys = workspace.spillable()) {
@@ -108,7 +108,7 @@ public final class MergeOperator extends ChangeOperator {
 
     /// Null for DO NOTHING.
     private @Nullable Change prepare(
-            PlanNode.MergeAction action, @Nullable Object[] row, RowWriter writer) {
+            PlanNode.MergeAction action, @Nullable Object[] row, TableWriter writer) {
         return switch (action) {
             case PlanNode.MergeAction.Nothing nothing -> null;
             case PlanNode.MergeAction.Delete delete ->
@@ -126,10 +126,9 @@ public final class MergeOperator extends ChangeOperator {
                 for (int i = 0; i < update.positions().length; i++) {
                     newRow[update.positions()[i]] = frame().evaluate(update.values().get(i), row);
                 }
-                writer.check(newRow);
-                ByteSlice key = keyOf(row);
-                boolean hidden = node.table().rows().table().hasHiddenRowId();
-                yield new Change(key, tableRow(row), hidden ? key : writer.newKey(newRow), newRow);
+                ByteSlice newKey = writer.checkUpdate(keyOf(row), newRow);
+                writer.checkViews(newRow);
+                yield new Change(keyOf(row), tableRow(row), newKey, newRow);
             }
         };
     }
@@ -163,7 +162,7 @@ public final class MergeOperator extends ChangeOperator {
     }
 
     /// What goes, goes before what comes, so that rows may take over keys.
-    private void carryOut(HeldRows changes, RowWriter writer) {
+    private void carryOut(HeldRows changes, TableWriter writer) {
         for (@Nullable Object[] flat : changes) {
             Change change = changeOf(flat);
             if (change.oldKey() == null || change.oldRow() == null) {

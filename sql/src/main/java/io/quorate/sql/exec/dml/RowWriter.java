@@ -29,7 +29,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows with their index entries, and judges them first by the table's constraints.
-final class RowWriter {
+final class RowWriter implements TableWriter {
     private static final int SHOWN_VALUE_MAX = 64;
 
     private final TableRows rows;
@@ -50,15 +50,19 @@ final class RowWriter {
         this.transaction = frame.context().transaction();
     }
 
-    /// A row that may be changed: the input's own where nothing is computed into it.
-    @Nullable Object[] own(@Nullable Object[] row) {
+    @Override
+    public @Nullable Object[] own(@Nullable Object[] row) {
         return changed.generated().isEmpty() ? row : row.clone();
     }
 
-    /// As [#checkForTable], and refuses a row that a view would not show (44000) or that does not fit the
-    /// partition it was meant for (23514).
-    void check(@Nullable Object[] row) {
+    @Override
+    public void check(@Nullable Object[] row) {
         checkForTable(row);
+        checkViews(row);
+    }
+
+    @Override
+    public void checkViews(@Nullable Object[] row) {
         for (PlanNode.NamedCheck check : changed.viewChecks()) {
             if (!Boolean.TRUE.equals(frame.evaluate(check.condition(), row))) {
                 throw violated(check, row);
@@ -66,9 +70,14 @@ final class RowWriter {
         }
     }
 
-    /// Computes the generated columns of a new row, and refuses it where no partition takes it (23514), or it
-    /// breaks NOT NULL (23502) or a CHECK (23514).
-    void checkForTable(@Nullable Object[] row) {
+    @Override
+    public ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] newRow) {
+        checkForTable(newRow);
+        return table.hasHiddenRowId() ? oldKey : newKey(newRow);
+    }
+
+    @Override
+    public void checkForTable(@Nullable Object[] row) {
         compute(row, false);
         if (table.partitioning() != null) {
             check(row, true);
@@ -88,6 +97,11 @@ final class RowWriter {
                                 ErrorObject.ofColumn(table.schema(), table.name(), column.name()));
             }
         }
+        checkConstraints(row);
+    }
+
+    /// Only the CHECK constraints and partition bounds.
+    void checkConstraints(@Nullable Object[] row) {
         check(row, false);
     }
 
@@ -115,7 +129,10 @@ final class RowWriter {
                                     "new row for relation "
                                             + name
                                             + " violates partition constraint")
-                            .withDetail(failingRow(row));
+                            .withDetail(failingRow(row))
+                            .withObject(
+                                    new ErrorObject(
+                                            table.schema(), table.name(), null, null, null));
             case ROUTE ->
                     new QuorateException(
                                     ErrorCode.CHECK_VIOLATION,
@@ -136,7 +153,7 @@ final class RowWriter {
     }
 
     /// What indexes look at is not stored: it is computed anew for the rows that are there.
-    private void compute(@Nullable Object[] row, boolean hiddenOnly) {
+    void compute(@Nullable Object[] row, boolean hiddenOnly) {
         for (PlanNode.GeneratedColumn column : changed.generated()) {
             if (column.hidden() || !hiddenOnly) {
                 row[column.position()] = frame.evaluate(column.value(), row);
@@ -144,20 +161,48 @@ final class RowWriter {
         }
     }
 
-    /// The key that a new row will have.
-    ByteSlice newKey(@Nullable Object[] row) {
+    @Override
+    public @Nullable Object[] decode(ByteSlice key, ByteSlice value) {
+        return rows.decode(key, value);
+    }
+
+    @Override
+    public List<Arbiter> arbiters(
+            PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row) {
+        return arbiters(conflict.arbiters(), key, row);
+    }
+
+    List<Arbiter> arbiters(List<IndexDescriptor> indexes, ByteSlice key, @Nullable Object[] row) {
+        List<Arbiter> arbiters = new ArrayList<>(indexes.size());
+        for (IndexDescriptor index : indexes) {
+            IndexEntry entry =
+                    index.primary() || !rows.isIn(index, row) ? null : rows.entry(index, row, key);
+            arbiters.add(
+                    new Arbiter(
+                            rows,
+                            index,
+                            index.primary()
+                                    ? key
+                                    : entry != null && entry.mustBeUnique() ? entry.key() : null));
+        }
+        return arbiters;
+    }
+
+    @Override
+    public ByteSlice newKey(@Nullable Object[] row) {
         return table.hasHiddenRowId()
                 ? rows.newHiddenKey(
                         transaction.start(), frame.context().hiddenRowNumbers().getAsInt())
                 : rows.rowKey(row);
     }
 
-    void insert(ByteSlice key, @Nullable Object[] row) {
+    @Override
+    public void insert(ByteSlice key, @Nullable Object[] row) {
         insert(key, row, List.of());
     }
 
-    /// Inserts a row whose keys in the indexes of `absent` are locked and known not to exist.
-    void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
+    @Override
+    public void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
         ByteSlice value = rows.rowValue(row);
         if (table.hasHiddenRowId()) {
             // The key has the start timestamp in it, so nobody else has written it.
@@ -181,7 +226,14 @@ final class RowWriter {
         pending.inserted(changed, key, row);
     }
 
-    void delete(ByteSlice key, @Nullable Object[] row) {
+    @Override
+    public void delete(ByteSlice key, @Nullable Object[] row) {
+        remove(key, row);
+        pending.deleted(changed, row);
+    }
+
+    /// Takes away a row and its index entries, without regard to what refers to it.
+    void remove(ByteSlice key, @Nullable Object[] row) {
         requireCurrent(key, row, "deleted");
         compute(row, true);
         for (IndexDescriptor index : table.secondary()) {
@@ -190,11 +242,10 @@ final class RowWriter {
             }
         }
         transaction.delete(key);
-        pending.deleted(changed, row);
     }
 
-    /// The first half of an update: takes away the keys that the new row does not have.
-    void removeOld(
+    @Override
+    public void removeOld(
             ByteSlice oldKey,
             @Nullable Object[] oldRow,
             ByteSlice newKey,
@@ -233,9 +284,8 @@ final class RowWriter {
         return false;
     }
 
-    /// The second half: writes the keys of the new row. All first halves of a statement come before its
-    /// second halves, so that rows may exchange their keys.
-    void writeNew(
+    @Override
+    public void writeNew(
             ByteSlice oldKey,
             @Nullable Object[] oldRow,
             ByteSlice newKey,

@@ -35,7 +35,7 @@ public final class UpdateOperator extends ChangeOperator {
         int width = node.table().rows().table().columns().size();
         TargetRows targets =
                 TargetRows.of(node.input(), input, width, RowLock.NO_KEY_UPDATE, frame());
-        RowWriter writer = new RowWriter(node.table(), frame());
+        TableWriter writer = TableWriter.of(node.table(), frame());
         // Each the source row, the new row and the new key.
         HeldRows changes = frame().run().workspace().holdRows();
         Operator sources = frame().lookingAhead(node, targets.operator());
@@ -63,14 +63,13 @@ public final class UpdateOperator extends ChangeOperator {
     }
 
     private @Nullable Object[] prepare(
-            RowWriter writer, @Nullable Object[] source, ByteSlice key, int width) {
+            TableWriter writer, @Nullable Object[] source, ByteSlice key, int width) {
         @Nullable Object[] newRow = Arrays.copyOf(source, width);
         for (int i = 0; i < node.positions().length; i++) {
             newRow[node.positions()[i]] = frame().evaluate(node.values().get(i), source);
         }
-        writer.check(newRow);
-        ByteSlice newKey =
-                node.table().rows().table().hasHiddenRowId() ? key : writer.newKey(newRow);
+        ByteSlice newKey = writer.checkUpdate(key, newRow);
+        writer.checkViews(newRow);
         return RowArrays.joined(source, RowArrays.joined(newRow, new Object[] {newKey}));
     }
 

@@ -10,14 +10,13 @@ import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.dml.TableWriter.Arbiter;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.sql.row.TableRows;
-import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
@@ -44,15 +43,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// DO NOTHING locks only what its snapshot does not show: a row that is there is left alone.
 public final class UpsertOperator extends ChangeOperator {
-    /// A row to be inserted, and its key in each arbiter that could refuse it; null where a NULL makes
-    /// it unlike any other.
-    private record Proposal(
-            ByteSlice key, @Nullable Object[] row, List<@Nullable ByteSlice> arbiterKeys) {}
+    /// A row to be inserted, and the indexes that could refuse it.
+    private record Proposal(ByteSlice key, @Nullable Object[] row, List<Arbiter> arbiters) {}
 
     private final Operator input;
     private final PlanNode.Insert node;
     private final PlanNode.OnConflict conflict;
-    private final TableRows rows;
+
     private final TableDescriptor table;
     private final Transaction transaction;
 
@@ -78,8 +75,7 @@ public final class UpsertOperator extends ChangeOperator {
         this.input = input;
         this.node = node;
         this.conflict = conflict;
-        this.rows = node.table().rows();
-        this.table = rows.table();
+        this.table = node.table().rows().table();
         List<PlanNode.NamedCheck> checks = node.table().viewChecks();
         checksViewLate =
                 !checks.isEmpty()
@@ -89,7 +85,7 @@ public final class UpsertOperator extends ChangeOperator {
 
     @Override
     void change() {
-        RowWriter writer = new RowWriter(node.table(), frame());
+        TableWriter writer = TableWriter.of(node.table(), frame());
         HeldRows held = frame().run().hold(input);
         List<Proposal> batch = new ArrayList<>();
         long batchBytes = 0;
@@ -116,28 +112,12 @@ public final class UpsertOperator extends ChangeOperator {
         written.clear();
     }
 
-    private Proposal proposal(RowWriter writer, @Nullable Object[] row) {
+    private Proposal proposal(TableWriter writer, @Nullable Object[] row) {
         ByteSlice key = writer.newKey(row);
-        List<@Nullable ByteSlice> arbiterKeys = new ArrayList<>();
-        for (IndexDescriptor index : conflict.arbiters()) {
-            arbiterKeys.add(arbiterKey(index, row, key));
-        }
-        return new Proposal(key, row, arbiterKeys);
+        return new Proposal(key, row, writer.arbiters(conflict, key, row));
     }
 
-    private @Nullable ByteSlice arbiterKey(
-            IndexDescriptor index, @Nullable Object[] row, ByteSlice key) {
-        if (index.primary()) {
-            return key;
-        }
-        if (!rows.isIn(index, row)) {
-            return null;
-        }
-        IndexEntry entry = rows.entry(index, row, key);
-        return entry.mustBeUnique() ? entry.key() : null;
-    }
-
-    private void carryOut(List<Proposal> batch, RowWriter writer) {
+    private void carryOut(List<Proposal> batch, TableWriter writer) {
         NestingTransaction.showNestedWrites(transaction);
         Cancellation.check();
         learn(batch);
@@ -160,12 +140,12 @@ public final class UpsertOperator extends ChangeOperator {
             // gather here.
             known.clear();
         }
-        SortedMap<ByteSlice, IndexDescriptor> open = new TreeMap<>();
+        SortedMap<ByteSlice, Arbiter> open = new TreeMap<>();
         for (Proposal proposal : batch) {
-            for (int i = 0; i < proposal.arbiterKeys().size(); i++) {
-                ByteSlice key = proposal.arbiterKeys().get(i);
+            for (Arbiter arbiter : proposal.arbiters()) {
+                ByteSlice key = arbiter.key();
                 if (key != null && !known.containsKey(key)) {
-                    open.put(key, conflict.arbiters().get(i));
+                    open.put(key, arbiter);
                 }
             }
         }
@@ -176,7 +156,7 @@ public final class UpsertOperator extends ChangeOperator {
         }
         List<ByteSlice> unlocked =
                 open.entrySet().stream()
-                        .filter(each -> !locksIfThere(each.getValue()))
+                        .filter(each -> !locksIfThere(each.getValue().index()))
                         .map(Map.Entry::getKey)
                         .toList();
         if (!unlocked.isEmpty()) {
@@ -199,16 +179,16 @@ public final class UpsertOperator extends ChangeOperator {
     }
 
     /// Notes the value of an arbiter key, and takes the key out of `open`.
-    private void found(
-            Map<ByteSlice, IndexDescriptor> open, ByteSlice key, @Nullable ByteSlice value) {
-        IndexDescriptor index = Check.present(open.remove(key), "the key was looked for");
+    private void found(Map<ByteSlice, Arbiter> open, ByteSlice key, @Nullable ByteSlice value) {
+        Arbiter arbiter = Check.present(open.remove(key), "the key was looked for");
+        IndexDescriptor index = arbiter.index();
         if (value == null) {
             known.put(key, null);
         } else if (index.primary()) {
             known.put(key, key);
             keepRow(key, value);
         } else {
-            known.put(key, rows.rowKeyOf(index, key, value));
+            known.put(key, arbiter.rows().rowKeyOf(index, key, value));
         }
     }
 
@@ -224,7 +204,7 @@ public final class UpsertOperator extends ChangeOperator {
         Set<ByteSlice> rowKeys = new TreeSet<>();
         for (Proposal proposal : batch) {
             int obstacle = obstacle(proposal);
-            if (obstacle >= 0 && !conflict.arbiters().get(obstacle).primary()) {
+            if (obstacle >= 0 && !proposal.arbiters().get(obstacle).index().primary()) {
                 rowKeys.add(rowKey(proposal, obstacle));
             }
         }
@@ -248,8 +228,8 @@ public final class UpsertOperator extends ChangeOperator {
 
     /// The first arbiter that has the row already; -1 if none has.
     private int obstacle(Proposal proposal) {
-        for (int i = 0; i < proposal.arbiterKeys().size(); i++) {
-            ByteSlice key = proposal.arbiterKeys().get(i);
+        for (int i = 0; i < proposal.arbiters().size(); i++) {
+            ByteSlice key = proposal.arbiters().get(i).key();
             if (key != null && known.get(key) != null) {
                 return i;
             }
@@ -258,20 +238,25 @@ public final class UpsertOperator extends ChangeOperator {
     }
 
     private ByteSlice rowKey(Proposal proposal, int obstacle) {
-        ByteSlice key = Check.present(proposal.arbiterKeys().get(obstacle), "an obstacle is a key");
+        ByteSlice key =
+                Check.present(proposal.arbiters().get(obstacle).key(), "an obstacle is a key");
         return Check.present(known.get(key), "an obstacle has a row");
     }
 
-    private void insert(Proposal proposal, RowWriter writer) {
+    private void insert(Proposal proposal, TableWriter writer) {
         if (checksViewLate) {
-            writer.check(proposal.row());
+            writer.checkViews(proposal.row());
         }
-        writer.insert(proposal.key(), proposal.row(), conflict.arbiters());
-        wrote(proposal.key(), proposal.row());
+        List<IndexDescriptor> absent =
+                node.table().members() == null
+                        ? conflict.arbiters()
+                        : proposal.arbiters().stream().map(Arbiter::index).toList();
+        writer.insert(proposal.key(), proposal.row(), absent);
+        wrote(proposal.key(), proposal.arbiters());
         changed(withXmax(proposal.row(), false));
     }
 
-    private void update(Proposal proposal, int obstacle, RowWriter writer) {
+    private void update(Proposal proposal, int obstacle, TableWriter writer) {
         ByteSlice oldKey = rowKey(proposal, obstacle);
         if (written.contains(oldKey) || frame().run().isWritten(oldKey)) {
             throw new QuorateException(
@@ -281,7 +266,7 @@ public final class UpsertOperator extends ChangeOperator {
                             "Ensure that no rows proposed for insertion within the same command have"
                                     + " duplicate constrained values.");
         }
-        @Nullable Object[] oldRow = rows.decode(oldKey, valueOf(oldKey));
+        @Nullable Object[] oldRow = writer.decode(oldKey, valueOf(oldKey));
         @Nullable Object[] both = RowArrays.joined(oldRow, proposal.row());
         if (!frame().passes(conflict.filter(), both)) {
             return;
@@ -290,17 +275,17 @@ public final class UpsertOperator extends ChangeOperator {
         for (int i = 0; i < conflict.positions().length; i++) {
             newRow[conflict.positions()[i]] = frame().evaluate(conflict.values().get(i), both);
         }
-        writer.check(newRow);
-        ByteSlice newKey = table.hasHiddenRowId() ? oldKey : writer.newKey(newRow);
+        ByteSlice newKey = writer.checkUpdate(oldKey, newRow);
+        writer.checkViews(newRow);
         writer.removeOld(oldKey, oldRow, newKey, newRow);
         writer.writeNew(oldKey, oldRow, newKey, newRow);
-        for (IndexDescriptor index : conflict.arbiters()) {
-            ByteSlice gone = arbiterKey(index, oldRow, oldKey);
+        for (Arbiter arbiter : writer.arbiters(conflict, oldKey, oldRow)) {
+            ByteSlice gone = arbiter.key();
             if (gone != null) {
                 known.put(gone, null);
             }
         }
-        wrote(newKey, newRow);
+        wrote(newKey, writer.arbiters(conflict, newKey, newRow));
         changed(withXmax(newRow, true));
     }
 
@@ -322,19 +307,11 @@ public final class UpsertOperator extends ChangeOperator {
     }
 
     /// Notes what this statement wrote, for the rows that follow.
-    private void wrote(ByteSlice key, @Nullable Object[] row) {
+    private void wrote(ByteSlice key, List<Arbiter> arbiters) {
         written.add(key);
-        for (IndexDescriptor index : conflict.arbiters()) {
-            if (index.primary()) {
-                known.put(key, key);
-                continue;
-            }
-            if (!rows.isIn(index, row)) {
-                continue;
-            }
-            IndexEntry entry = rows.entry(index, row, key);
-            if (entry.mustBeUnique()) {
-                known.put(entry.key(), key);
+        for (Arbiter arbiter : arbiters) {
+            if (arbiter.key() != null) {
+                known.put(arbiter.key(), key);
             }
         }
     }

@@ -9,6 +9,7 @@ import io.quorate.sql.exec.coprocessor.PureContext;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.function.CallContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SessionFormat;
 import java.util.ArrayList;
@@ -34,9 +35,19 @@ public final class Folding {
 
     /// The value of an immutable expression over constants, or null where computing it fails.
     public static @Nullable Constant tryCompute(Expr expr) {
+        return tryCompute(expr, PureContext.INSTANCE);
+    }
+
+    /// The same for an expression that needs no more of a session than its formats and the time of its transaction.
+    public static @Nullable Constant tryCompute(Expr expr, SessionFormat format) {
+        return tryCompute(expr, PureContext.at(format));
+    }
+
+    private static @Nullable Constant tryCompute(Expr expr, CallContext context) {
+
         Evaluator evaluator = ExpressionCompiler.evaluatorOf(expr);
         try {
-            Frame frame = Frame.ofExpressions(PureContext.INSTANCE);
+            Frame frame = Frame.ofExpressions(context);
             return new Constant(counted(evaluator.evaluate(frame, Evaluator.NO_ROW)), expr.type());
         } catch (QuorateException refused) {
             return null;

@@ -26,6 +26,9 @@ public final class PlanCompiler {
     /// Foreign keys may form cycles.
     private final Set<TableKeys> visited = new HashSet<>();
 
+    /// The partitions of a referenced table share these.
+    private final Set<PlanNode> searches = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
     private final Batching batching = new Batching();
     private final Demands demands = new Demands();
 
@@ -199,9 +202,16 @@ public final class PlanCompiler {
         generated(table.generated());
         checks(table.checks());
         checks(table.viewChecks());
+        if (table.members() != null && !visited.contains(table.keys())) {
+            visited.add(table.keys());
+            scalars(table.members().keys());
+            table.stored().forEach(this::table);
+        }
         if (visited.add(table.keys())) {
             for (TableKeys.Dependent dependent : table.keys().dependents()) {
-                node(dependent.rows());
+                if (searches.add(dependent.rows())) {
+                    node(dependent.rows());
+                }
                 table(dependent.table())
                         .scalars(dependent.defaults())
                         .scalars(dependent.domainChecks());

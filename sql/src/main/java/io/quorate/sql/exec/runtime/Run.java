@@ -10,6 +10,8 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Footprint;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.txn.api.Transaction;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The bookkeeping of one run: what is held for it.
@@ -22,6 +24,7 @@ public final class Run {
     private final @Nullable PendingWrites pending;
     private Transaction.@Nullable View view;
     private boolean hasSeveralScans;
+    private Map<Long, Long> memberRows = Map.of();
     private @Nullable PlanNode root;
 
     /// @param checks shared by the runs that make up one statement
@@ -90,6 +93,19 @@ public final class Run {
         if (pending != null) {
             pending.write();
         }
+    }
+
+    /// A row of a partition or inheritor was written through its parent.
+    public void countMemberRow(long table) {
+        if (memberRows.isEmpty()) {
+            memberRows = new TreeMap<>();
+        }
+        memberRows.merge(table, 1L, Long::sum);
+    }
+
+    /// By oid.
+    public Map<Long, Long> memberRows() {
+        return memberRows;
     }
 
     public void noteSeveralScans() {

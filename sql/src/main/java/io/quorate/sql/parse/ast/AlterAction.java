@@ -99,6 +99,10 @@ public sealed interface AlterAction extends Node {
 
     record DetachPartition(QualifiedName table, int position) implements AlterAction {}
 
+    record Inherit(QualifiedName parent, int position) implements AlterAction {}
+
+    record NoInherit(QualifiedName parent, int position) implements AlterAction {}
+
     /// `ALTER INDEX i ATTACH PARTITION j`.
     record AttachIndex(QualifiedName index, int position) implements AlterAction {}
 
@@ -123,6 +127,6 @@ public sealed interface AlterAction extends Node {
             implements AlterAction {}
 
     /// An action of PostgreSQL that is recognised by its words only: triggers, rules, row security,
-    /// replica identity, inheritance, clustering.
+    /// replica identity, clustering.
     record Unsupported(String action, int position) implements AlterAction {}
 }

@@ -29,17 +29,29 @@ public final class Statements {
     }
 
     /// `SELECT columns FROM table`.
-    public static Query selectColumns(List<String> columns, QualifiedName table) {
+    public static Query selectColumns(List<String> columns, TableExpression table) {
         return select(
-                columns.stream()
-                        .map(column ->
-                                item(
-                                        new Expression.ColumnReference(
-                                                List.of(column), NO_POSITION),
-                                        null))
-                        .toList(),
-                List.of(new TableExpression.TableReference(table, false, null, null, NO_POSITION)),
-                null);
+                items(columns.stream().map(Expressions::column).toList()), List.of(table), null);
+    }
+
+    /// `SELECT columns FROM table ORDER BY 1`.
+    public static Query selectSorted(List<String> columns, TableExpression table) {
+        SortItem first =
+                new SortItem(
+                        Expressions.number(1),
+                        SortItem.Direction.DEFAULT,
+                        null,
+                        SortItem.Nulls.DEFAULT,
+                        NO_POSITION);
+        return new Query(
+                null,
+                selectColumns(columns, table).body(),
+                List.of(first),
+                null,
+                false,
+                null,
+                List.of(),
+                NO_POSITION);
     }
 
     /// `SELECT FROM (SELECT $1 AS column, …) AS alias WHERE condition`.
@@ -88,9 +100,15 @@ public final class Statements {
     /// `table [AS alias]`.
     public static TableExpression.TableReference table(
             QualifiedName table, @Nullable String alias) {
+        return table(table, false, alias);
+    }
+
+    /// `[ONLY] table [AS alias]`.
+    public static TableExpression.TableReference table(
+            QualifiedName table, boolean only, @Nullable String alias) {
         return new TableExpression.TableReference(
                 table,
-                false,
+                only,
                 alias == null
                         ? null
                         : new TableExpression.TableAlias(new Name(alias, NO_POSITION), List.of()),
@@ -113,24 +131,39 @@ public final class Statements {
                 NO_POSITION);
     }
 
+    /// `left JOIN right ON condition`.
+    public static TableExpression innerJoin(
+            TableExpression left, TableExpression right, Expression condition) {
+        return new TableExpression.Join(
+                TableExpression.JoinKind.INNER,
+                false,
+                left,
+                right,
+                condition,
+                List.of(),
+                null,
+                null,
+                NO_POSITION);
+    }
+
     /// `SELECT 1 FROM table WHERE condition LIMIT 1`.
-    public static Query anyRow(QualifiedName table, Expression condition) {
-        return anyRow(List.of(Expressions.number(1)), table(table, null), condition);
+    public static Query anyRow(TableExpression table, Expression condition) {
+        return anyRow(List.of(Expressions.number(1)), table, condition);
     }
 
     /// `SELECT values FROM source WHERE condition LIMIT 1`.
     public static Query anyRow(
-            List<Expression> values, TableExpression source, Expression condition) {
+            List<Expression> values, TableExpression source, @Nullable Expression condition) {
         return limitOne(select(items(values), List.of(source), condition).body());
     }
 
     /// `SELECT count(*) FROM table`.
-    public static Query countRows(QualifiedName table) {
-        return select(items(List.of(Expressions.countAll())), List.of(table(table, null)), null);
+    public static Query countRows(TableExpression table) {
+        return select(items(List.of(Expressions.countAll())), List.of(table), null);
     }
 
     /// One key without nulls that several rows of the table have.
-    public static Query anyDuplicate(QualifiedName table, List<String> columns) {
+    public static Query anyDuplicate(TableExpression table, List<String> columns) {
         List<Expression> key = columns.stream().map(Expressions::column).toList();
         List<Query.GroupingElement> groups = new ArrayList<>();
         key.forEach(column -> groups.add(new Query.GroupingElement.Simple(column, NO_POSITION)));
@@ -139,7 +172,7 @@ public final class Statements {
                         null,
                         items(key),
                         null,
-                        List.of(table(table, null)),
+                        List.of(table),
                         Expressions.and(key.stream().map(Expressions::isNotNull).toList()),
                         new Query.GroupBy(false, groups, NO_POSITION),
                         Expressions.binary(Expressions.countAll(), ">", Expressions.number(1)),
@@ -148,9 +181,9 @@ public final class Statements {
     }
 
     /// `DELETE FROM table [WHERE condition]`.
-    public static DataStatement delete(QualifiedName table, @Nullable Expression condition) {
-        return new DataStatement.Delete(
-                null, table(table, null), List.of(), condition, List.of(), NO_POSITION);
+    public static DataStatement delete(
+            TableExpression.TableReference table, @Nullable Expression condition) {
+        return new DataStatement.Delete(null, table, List.of(), condition, List.of(), NO_POSITION);
     }
 
     /// `INSERT INTO target (columns) OVERRIDING SYSTEM VALUE SELECT columns FROM source`.
@@ -246,7 +279,7 @@ public final class Statements {
                 null,
                 targets,
                 DataStatement.Overriding.SYSTEM_VALUE,
-                selectColumns(columns, source),
+                selectColumns(columns, table(source, null)),
                 null,
                 List.of(),
                 NO_POSITION);

@@ -144,4 +144,7 @@ public sealed interface UtilityStatement extends Statement {
 
     /// `ADMIN UPGRADE CATALOG`.
     record UpgradeCatalog(int position) implements UtilityStatement {}
+
+    /// `ADMIN UPGRADE PARTITIONS`.
+    record UpgradePartitions(int position) implements UtilityStatement {}
 }

@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.spill.HeldRows;
@@ -181,7 +182,11 @@ public final class CopyStatements {
                 source.columns().isEmpty()
                         ? copied(relation).stream().map(RelationColumn::name).toList()
                         : source.columns().stream().map(Name::text).toList();
-        return Statements.selectColumns(names, nameOf(relation));
+        return Statements.selectColumns(
+                names,
+                relation instanceof TableDescriptor table
+                        ? Relations.rows(table, null)
+                        : Statements.table(nameOf(relation), null));
     }
 
     private Relation relation(QualifiedName name, Schema schema) {

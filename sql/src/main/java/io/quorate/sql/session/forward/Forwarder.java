@@ -154,7 +154,10 @@ public final class Forwarder implements TransactionListener {
         if (lastPlan != null && lastValues == null) {
             lastValues = sequences.endJournal();
         }
-        CompiledPlan plan = statements.planner().genericPlanOf(invocation.handle(), schema);
+        CompiledPlan generic = statements.planner().genericPlanOf(invocation.handle(), schema);
+        CompiledPlan plan =
+                statements.planner().pruned(generic, invocation.handle(), invocation.values());
+
         Location location = node.leaders().of(plan.physical());
         boolean looksAhead = !standsAlone && explain == null;
         boolean isWorthTrying =

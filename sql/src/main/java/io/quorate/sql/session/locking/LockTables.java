@@ -54,13 +54,14 @@ public final class LockTables {
             do {
                 waits = locks.waits();
                 Schema schema = schemas.get();
-                lock(find(table.name(), schema), schema, new HashSet<>());
+                lock(find(table.name(), schema), table.only(), schema, new HashSet<>());
             } while (locks.waits() != waits);
         }
     }
 
-    /// A view is locked with all that it reads, and a partition by locking its whole table.
-    private void lock(Relation relation, Schema schema, Set<Long> seen) {
+    /// A view is locked with all that it reads, a table with those below it, and a partition in shared storage by locking
+    /// its whole table.
+    private void lock(Relation relation, boolean only, Schema schema, Set<Long> seen) {
         if (!seen.add(relation.oid())) {
             return;
         }
@@ -72,11 +73,14 @@ public final class LockTables {
                     ErrorCode.LOCK_NOT_AVAILABLE,
                     "could not obtain lock on relation \"" + relation.name() + "\"");
         }
+        if (relation instanceof TableDescriptor table && !only) {
+            schema.childrenOf(table).forEach(child -> lock(child, false, schema, seen));
+        }
         if (relation instanceof ViewDescriptor view) {
             for (StoredQuery.Source source : view.query().sources()) {
                 Relation read = schema.relation(source.oid());
                 if (read != null && !isMaterialized(read)) {
-                    lock(read, schema, seen);
+                    lock(read, false, schema, seen);
                 }
             }
         }

@@ -85,24 +85,43 @@ public final class PlanLocks {
             case MergeAction.Insert _ -> inserts(table);
             case MergeAction.Update update -> updates(table, update.positions());
             case MergeAction.Delete _ -> deletes(table);
-            case MergeAction.Nothing _ -> writes(table);
+            case MergeAction.Nothing _ -> table.stored().forEach(this::writes);
         }
     }
 
     private void inserts(ChangedTable table) {
         writes(table);
+        if (table.members() != null) {
+            table.stored().forEach(this::inserts);
+        }
         for (TableKeys.Reference reference : table.keys().references()) {
-            lock(reference.referenced().table(), TableLockMode.ROW_SHARE);
+            refers(reference);
         }
     }
 
     private void updates(ChangedTable table, int[] assigned) {
         writes(table);
+        PlanNode.Members members = table.members();
+        if (members != null) {
+            boolean moves = members.tree().movesRowsBy(assigned);
+            members.tables()
+                    .forEach((number, member) -> {
+                        updates(
+                                member,
+                                Arrays.stream(assigned)
+                                        .map(members.tree().members().get(number).slots()::indexOf)
+                                        .toArray());
+                        if (moves) {
+                            deletes(member);
+                            inserts(member);
+                        }
+                    });
+        }
         // A generated column may change with any other.
         int[] changed = table.generated().isEmpty() ? assigned : null;
         for (TableKeys.Reference reference : table.keys().references()) {
             if (overlap(changed, reference.positions())) {
-                lock(reference.referenced().table(), TableLockMode.ROW_SHARE);
+                refers(reference);
             }
         }
         for (TableKeys.Dependent dependent : table.keys().dependents()) {
@@ -112,8 +131,19 @@ public final class PlanLocks {
         }
     }
 
+    private void refers(TableKeys.Reference reference) {
+        if (reference.partitions() == null) {
+            lock(reference.referenced().table(), TableLockMode.ROW_SHARE);
+        } else {
+            reference.tables().forEach(partition -> lock(partition, TableLockMode.ROW_SHARE));
+        }
+    }
+
     private void deletes(ChangedTable table) {
         writes(table);
+        if (table.members() != null) {
+            table.stored().forEach(this::deletes);
+        }
         for (TableKeys.Dependent dependent : table.keys().dependents()) {
             follow(dependent, dependent.key().onDelete(), true);
         }
@@ -126,7 +156,11 @@ public final class PlanLocks {
         }
         followed.add(step);
         if (action == Action.NO_ACTION || action == Action.RESTRICT) {
-            lock(dependent.table().keys().table(), TableLockMode.ROW_SHARE);
+            dependent
+                    .table()
+                    .keys()
+                    .tables()
+                    .forEach(table -> lock(table, TableLockMode.ROW_SHARE));
         } else if (action == Action.CASCADE && isDelete) {
             deletes(dependent.table());
         } else {

@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.SchemaReads.Recorded;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.PrunedPlans;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.ast.Statement;
@@ -111,7 +112,8 @@ public final class StatementPlanner {
     ///
     /// @param values of the parameters, or of the literals that the plan leaves open
     public CompiledPlan planOf(StatementHandle handle, @Nullable Object[] values, Schema schema) {
-        CompiledPlan generic = authorize(genericPlanOf(handle, schema));
+        CompiledPlan generic = pruned(authorize(genericPlanOf(handle, schema)), handle, values);
+
         return handle.choice()
                 .choose(
                         session.settings().forStatements().planCacheMode(),
@@ -125,7 +127,32 @@ public final class StatementPlanner {
                                                         planner()
                                                                 .plan(
                                                                         boundOf(handle, schema),
-                                                                        values))));
+                                                                        values,
+                                                                        session.format()))));
+    }
+
+    /// A generic plan of the handle, without the partitions that a run with these values does not need.
+    public CompiledPlan pruned(
+            CompiledPlan generic, StatementHandle handle, @Nullable Object[] values) {
+
+        PrunedPlans variants = generic.pruned();
+        if (variants == null) {
+            return generic;
+        }
+        SessionFormat format = session.format();
+        return Objects.requireNonNullElse(
+                variants.find(
+                        values,
+                        format,
+                        bound ->
+                                planning(
+                                        handle.statement(),
+                                        () ->
+                                                generic.variant(
+                                                        planner()
+                                                                .planPruned(
+                                                                        bound, values, format)))),
+                generic);
     }
 
     /// The plan for all values: the handle's own unless something that it depends on has changed.

@@ -14,6 +14,7 @@ import io.quorate.sql.session.runner.Admission.Admitted;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The runs of a statement that writes or locks rows.
@@ -39,6 +40,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
 
     private boolean isCommitting;
     private long affectedRows;
+    private Map<Long, Long> memberRows = Map.of();
 
     ChangeAttempts(
             StatementRunner runner,
@@ -59,7 +61,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
         try {
             HeldRows rows =
                     execute(admitted.plan(), runner.executionOf(statement, context, standsAlone));
-            runner.countChanged(admitted.plan(), affectedRows);
+            runner.countChanged(admitted.plan(), affectedRows, memberRows);
             RowSource returned = rows.read();
             if (standsAlone) {
                 isCommitting = true;
@@ -85,6 +87,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                                     rows.add(row);
                                 }
                                 affectedRows = execution.affectedRows();
+                                memberRows = execution.memberRows();
                             }
                             context.transaction().endStatement();
                         });

@@ -24,6 +24,7 @@ import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.txn.api.Transaction;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -255,8 +256,7 @@ public final class StatementRunner {
                 new Admission.TransactionSource() {
                     @Override
                     public Transaction open(Schema schema, CompiledPlan plan) {
-                        return transactions.beginLoad(
-                                schema, plan.physical().changedTables().getFirst());
+                        return transactions.beginLoad(schema, plan.physical().changedTables());
                     }
 
                     @Override
@@ -385,10 +385,13 @@ public final class StatementRunner {
         return functions.env().allows(shortcut);
     }
 
-    void countChanged(CompiledPlan plan, long rows) {
+    /// @param byMember the rows that went to each partition or inheritor, by oid
+    void countChanged(CompiledPlan plan, long rows, Map<Long, Long> byMember) {
         List<TableDescriptor> tables = plan.physical().changedTables();
-        if (!tables.isEmpty()) {
-            statistics.changed(tables.getFirst(), rows);
+        if (!byMember.isEmpty()) {
+            byMember.forEach(statistics::changed);
+        } else if (!tables.isEmpty()) {
+            statistics.changed(tables.getFirst().oid(), rows);
         }
     }
 }

@@ -261,6 +261,9 @@ public final class TransactionState {
                 && (snapshot.isPast()
                         || schema().temporaryNamespace() == null
                         || !plan.changedTables().stream().allMatch(temporary::has)
+                        || (plan.changedTables().isEmpty()
+                                && !plan.access().locksRows()
+                                && !plan.access().scanned().stream().allMatch(temporary::has))
                         || !plan.access().locked().stream().allMatch(temporary::has))) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
@@ -414,9 +417,12 @@ public final class TransactionState {
 
     /// Begins the transaction of a COPY that stands alone. Where other rows have no say in it, the rows are locked and
     /// checked at the commit only, all at once.
-    public Transaction beginLoad(Schema bound, TableDescriptor table) {
+    public Transaction beginLoad(Schema bound, List<TableDescriptor> tables) {
         Check.that(isFresh(), "a load that stands alone begins its transaction");
-        LockMode mode = table.isCheckedByItself() ? LockMode.OPTIMISTIC : lockMode();
+        LockMode mode =
+                tables.stream().allMatch(TableDescriptor::isCheckedByItself)
+                        ? LockMode.OPTIMISTIC
+                        : lockMode();
         adopt(manager.begin(options(false, mode)));
         return forStatement(bound);
     }

@@ -1,11 +1,17 @@
 package io.quorate.sql.session.utility;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
+import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
@@ -15,8 +21,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The index statements with CONCURRENTLY, which run as several transactions. Where that is impossible
-/// they warn and run as the plain statement.
+/// The statements that run as several transactions: those on indexes with CONCURRENTLY, and ADMIN UPGRADE PARTITIONS.
+/// Where that is impossible they run as one, the former with a warning.
 final class ConcurrentStatements {
     private final SessionScope session;
     private final TransactionState transactions;
@@ -43,14 +49,67 @@ final class ConcurrentStatements {
     @Nullable String runIfConcurrent(Statement statement) {
         return switch (statement) {
             case TableStatement.CreateIndex create when create.concurrently() && standsAlone() -> {
-                indexes().create(authorized(create, () -> ddl.createIndex(create, true, change)));
+                Target built =
+                        indexes()
+                                .create(
+                                        authorized(
+                                                create,
+                                                () -> ddl.createIndex(create, true, change)));
+                if (built != null && !create.only()) {
+                    buildBelow(built);
+                }
                 yield "CREATE INDEX";
             }
             case ObjectStatement.Drop drop when drop.concurrently() && standsAlone() -> drop(drop);
             case UtilityStatement.Rebuild rebuild when rebuild.concurrently() && standsAlone() ->
                     rebuild(rebuild);
+            case UtilityStatement.UpgradePartitions _
+                    when !transactions.isInBlock() && transactions.isFresh() -> {
+                for (TableDescriptor table :
+                        change.commitStep(() -> PartitionUpgrade.pending(change))) {
+                    change.commitStep(() -> {
+                        PartitionUpgrade.run(change.changes().known().table(table.oid()), change);
+                        return table;
+                    });
+                }
+                yield PartitionUpgrade.COMMAND;
+            }
             default -> null;
         };
+    }
+
+    /// Builds the index of a partitioned table on one partition after the other. After an error it is dropped, unless that
+    /// fails too, as it does after a cancel.
+    private void buildBelow(Target top) {
+        try {
+            buildOnPartitions(top);
+        } catch (QuorateException error) {
+            try {
+                change.commitStep(() -> {
+                    ddl.dropIndex(top, change);
+                    return top;
+                });
+            } catch (QuorateException notDropped) {
+                error.addSuppressed(notDropped);
+                session.warn(
+                        "01000", "index \"" + top.index().name() + "\" remains invalid; drop it");
+            }
+            throw error;
+        }
+    }
+
+    private void buildOnPartitions(Target above) {
+        Schema schema = schemas.catalog().schema(session.schema().databaseOid());
+        TableDescriptor table = schema.table(above.table());
+        for (TableDescriptor partition :
+                table != null && table.isPartitioned()
+                        ? schema.childrenOf(table)
+                        : List.<TableDescriptor>of()) {
+            Target copy = indexes().create(() -> ddl.copyIndex(partition.oid(), above, change));
+            if (copy != null) {
+                buildOnPartitions(copy);
+            }
+        }
     }
 
     void resume(long table) {
@@ -60,6 +119,15 @@ final class ConcurrentStatements {
     private @Nullable String drop(ObjectStatement.Drop drop) {
         if (drop.names().size() > 1 || drop.cascade()) {
             warn("0A000", "with CASCADE or several indexes");
+            return null;
+        }
+        QualifiedName name = drop.names().getFirst();
+        TableDescriptor table =
+                session.schema()
+                        .findTableOfIndex(
+                                ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        if (table != null && table.isPartitioned()) {
+            warn("0A000", "for the index of a partitioned table");
             return null;
         }
         indexes().drop(authorized(drop, () -> ddl.beginIndexDrop(drop, change)));

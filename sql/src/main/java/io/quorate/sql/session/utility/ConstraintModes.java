@@ -57,12 +57,28 @@ final class ConstraintModes {
                 }
             }
             if (!found.isEmpty()) {
-                return found;
+                return withCopies(found, schema);
             }
         }
         throw new QuorateException(
                 ErrorCode.UNDEFINED_OBJECT,
                 "constraint \"" + String.join(".", name.parts()) + "\" does not exist");
+    }
+
+    /// Partitions have their copies of a constraint under other names or in other schemas.
+    private static List<Long> withCopies(List<Long> constraints, Schema schema) {
+        List<Long> all = new ArrayList<>(constraints);
+        for (int i = 0; i < all.size(); i++) {
+            long constraint = all.get(i);
+            TableDescriptor table = schema.tableWithPart(constraint);
+            for (TableDescriptor child :
+                    table == null ? List.<TableDescriptor>of() : schema.childrenOf(table)) {
+                child.inheritance().links().stream()
+                        .filter(link -> link.origin() == constraint)
+                        .forEach(link -> all.add(link.oid()));
+            }
+        }
+        return all;
     }
 
     private static void addNamed(

@@ -7,6 +7,7 @@ import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
@@ -15,6 +16,7 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.RowConversion;
@@ -31,7 +33,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// ADMIN CHECK TABLE and REINDEX. A partition stands for the table that holds its rows.
+/// ADMIN CHECK TABLE and REINDEX. A partitioned table stands for its partitions, and a partition in shared storage for
+/// the table that holds its rows.
 final class IntegrityStatements {
     private final SessionScope session;
     private final StatementRunner runner;
@@ -62,7 +65,16 @@ final class IntegrityStatements {
                         parent, schema -> withReferenced(checked(statement, schema), schema));
         Schema schema = context.schema();
         ExecutionContext execution = context.execution(new Object[0]);
-        TableCheck check = new TableCheck(context.transaction(), schema, session.format());
+        TableCheck check =
+                new TableCheck(
+                        context.transaction(),
+                        schema,
+                        session.format(),
+                        table ->
+                                binder.partitionsOf(
+                                        table,
+                                        new BindContext(
+                                                schema, session.searchPath(), session.format())));
         for (TableDescriptor table : checked(statement, schema)) {
             check.run(table, revalidation(table, schema).in(execution));
         }
@@ -71,7 +83,10 @@ final class IntegrityStatements {
 
     private List<TableDescriptor> checked(UtilityStatement.CheckTables statement, Schema schema) {
         List<TableDescriptor> tables =
-                statement.tables().stream().map(name -> table(name, schema)).toList();
+                statement.tables().stream()
+                        .flatMap(name ->
+                                Hierarchy.withPartitions(table(name, schema), schema).stream())
+                        .toList();
         tables.forEach(table -> refusePending(table, schema));
         return tables;
     }
@@ -81,9 +96,7 @@ final class IntegrityStatements {
         List<TableDescriptor> all = new ArrayList<>(tables);
         for (TableDescriptor table : tables) {
             for (ForeignKeyDescriptor key : table.foreignKeys()) {
-                all.add(
-                        Check.present(
-                                schema.table(key.referencedTable()), "a referenced table exists"));
+                all.addAll(referenced(key, schema));
             }
         }
         return all;
@@ -93,10 +106,15 @@ final class IntegrityStatements {
     private void refusePending(TableDescriptor table, Schema schema) {
         change.refusePending(table, "ADMIN CHECK TABLE");
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
-            change.refusePending(
-                    Check.present(schema.table(key.referencedTable()), "a referenced table exists"),
-                    "check references to");
+            referenced(key, schema)
+                    .forEach(each -> change.refusePending(each, "check references to"));
         }
+    }
+
+    private static List<TableDescriptor> referenced(ForeignKeyDescriptor key, Schema schema) {
+        return Hierarchy.withPartitions(
+                Check.present(schema.table(key.referencedTable()), "a referenced table exists"),
+                schema);
     }
 
     /// Converting rows from the table without its domains evaluates all constraints on a single row.
@@ -127,7 +145,15 @@ final class IntegrityStatements {
         List<TableDescriptor> tables = tablesOf(statement);
         String index = indexNamedIn(statement);
         if (index != null) {
-            ddl.rebuilds().rebuildIndex(tables.getFirst(), index, change);
+            for (Target target : indexesOf(statement)) {
+                ddl.rebuilds()
+                        .rebuildIndex(
+                                Check.present(
+                                        session.schema().table(target.table()),
+                                        "an index has a table"),
+                                target.index().name(),
+                                change);
+            }
         } else {
             ddl.rebuilds().rebuildTables(tables, change);
         }
@@ -141,7 +167,10 @@ final class IntegrityStatements {
         for (TableDescriptor table : tablesOf(statement)) {
             for (IndexDescriptor index : table.indexes()) {
                 if (name == null ? !index.primary() : index.name().equals(name)) {
-                    targets.add(new Target(table.oid(), index));
+                    targets.addAll(
+                            name == null
+                                    ? List.of(new Target(table.oid(), index))
+                                    : TreeIndexes.withCopies(table, index, session.schema()));
                 }
             }
         }
@@ -165,7 +194,7 @@ final class IntegrityStatements {
             case "reindex table" ->
                     session.requireRelation(name, schema) instanceof SystemView
                             ? List.of()
-                            : List.of(table(name, schema));
+                            : Hierarchy.withPartitions(table(name, schema), schema);
             case "reindex schema" -> tablesIn(name.last(), schema);
             case "reindex database" -> {
                 requireCurrentDatabase(name);

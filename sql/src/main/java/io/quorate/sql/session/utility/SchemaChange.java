@@ -27,6 +27,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlStatementSession;
 import io.quorate.sql.ddl.online.JobSession;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.CompiledPlan;
@@ -148,7 +149,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         Schema schema = transactions.schema();
         TableDescriptor table = Check.present(schema.table(oid), "its checks are pending");
         // The plan of a change has all constraints of its table. This one never runs.
-        Statement delete = Statements.delete(Statements.name(table.schema(), table.name()), null);
+        Statement delete = Statements.delete(Relations.ownRows(table, null), null);
         PlanNode root = planner.planUnchecked(delete, schema, List.of()).physical().root();
         return ((PlanNode.Delete) root).table();
     }
@@ -227,6 +228,12 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         try (Execution execution = start(plan, schema)) {
             return execution.next();
         }
+    }
+
+    @Override
+    public Execution rows(Query query) {
+        Schema schema = transactions.schema();
+        return start(planner.planUnchecked(query, schema, List.of()), schema);
     }
 
     @Override

@@ -239,6 +239,7 @@ public final class StatementDispatcher implements ClientStatements {
                     ObjectStatement _,
                     RoleStatement _,
                     UtilityStatement.Rebuild _,
+                    UtilityStatement.UpgradePartitions _,
                     UtilityStatement.UpgradeCatalog _ ->
                     done(changeSchema(statement, schemaChange(context)));
             case UtilityStatement.AsOf asOf -> snapshots.run(asOf, handle, values);

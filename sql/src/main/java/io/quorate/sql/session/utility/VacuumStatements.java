@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
@@ -67,11 +68,13 @@ final class VacuumStatements {
         }
         for (UtilityStatement.VacuumTarget target : targets) {
             if (session.requireRelation(target.table(), schema) instanceof TableDescriptor table) {
-                Set<Integer> columns = new TreeSet<>();
-                for (Name name : target.columns()) {
-                    columns.add(columnId(table, name));
+                for (TableDescriptor each : Hierarchy.withPartitions(table, schema)) {
+                    Set<Integer> columns = new TreeSet<>();
+                    for (Name name : target.columns()) {
+                        columns.add(columnId(each, name));
+                    }
+                    analyze(each, columns);
                 }
-                analyze(table, columns);
             } else {
                 session.notice(
                         new Notice(
@@ -95,6 +98,10 @@ final class VacuumStatements {
                     "skipping \""
                             + table.name()
                             + "\" --- only table or database owner can analyze it");
+            return;
+        }
+        if (table.isPartitioned()) {
+            // Plans use the statistics of its partitions.
             return;
         }
         if (Schema.isTemporary(table.schema()) || transactions.hasChanged(table)) {

@@ -2,7 +2,9 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.RelationColumn;
@@ -98,8 +100,9 @@ public final class ClassFamily {
     private void table(Schema schema, ListedTable listed, RowSet rows) {
         TableDescriptor table = listed.table();
         TablePart part = listed.part();
-        Partitioning parts = table.partitioning();
-        boolean hasChildren = parts != null && !parts.partitions().isEmpty();
+        Inheritance.Key parts = listed.inheritance().key();
+        Partitioning.Bound bound = listed.inheritance().bound();
+        boolean hasChildren = listed.hasChildren(schema);
         relation(
                         schema,
                         rows,
@@ -120,8 +123,8 @@ public final class ClassFamily {
                 .set("relhasindex", !visibleIndexes(table).isEmpty())
                 .set("relhastriggers", hasForeignKeys(schema, part == null ? table : part.table()))
                 .set("relhassubclass", hasChildren)
-                .set("relispartition", part != null)
-                .set("relpartbound", part == null ? null : PartitionFamily.storedBound(part))
+                .set("relispartition", bound != null)
+                .set("relpartbound", bound == null ? null : PartitionFamily.storedBound(bound))
                 .set("relreplident", "d");
         for (IndexDescriptor index : visibleIndexes(table)) {
             relation(
@@ -134,7 +137,7 @@ public final class ClassFamily {
                     .set("relowner", RoleFamily.owner(schema, table.oid()))
                     .set("relam", Oids.BTREE)
                     .set("relnatts", table.columnsOf(index).size())
-                    .set("relhassubclass", hasChildren)
+                    .set("relhassubclass", hasChildren && parts != null)
                     .set("relispartition", listed.origins().containsKey(index.oid()))
                     .set("relreplident", "n");
         }
@@ -147,7 +150,9 @@ public final class ClassFamily {
     /// PostgreSQL keeps foreign keys by triggers on both tables; clients look for them where this says
     /// so.
     private static boolean hasForeignKeys(Schema schema, TableDescriptor table) {
-        return !table.foreignKeys().isEmpty() || !schema.referencesTo(table).isEmpty();
+        return !table.foreignKeys().isEmpty()
+                || !schema.referencesTo(table).isEmpty()
+                || !Hierarchy.referencesAbove(table, schema).isEmpty();
     }
 
     /// The indexes that users know of: not the one over hidden row ids.
@@ -229,8 +234,17 @@ public final class ClassFamily {
         droppedColumns(rows, table);
         for (ColumnDescriptor column : table.visibleColumns()) {
             column(rows, table.oid(), column.id(), column)
-                    .set("attislocal", listed.part() == null)
-                    .set("attinhcount", listed.part() == null ? 0 : 1)
+                    .set(
+                            "attislocal",
+                            listed.part() == null
+                                    && !table.inheritance()
+                                            .inheritedColumns()
+                                            .contains(column.id()))
+                    .set(
+                            "attinhcount",
+                            listed.part() == null
+                                    ? Hierarchy.parentsWithColumn(column.name(), table, schema)
+                                    : 1)
                     .set("atttypmod", typmod(column))
                     .set("attacl", RoleFamily.rights(schema, table.oid(), column.id()))
                     .set("atthasdef", hasDefault(column))

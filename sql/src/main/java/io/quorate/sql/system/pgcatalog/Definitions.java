@@ -13,7 +13,6 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.catalog.ViewDescriptor;
@@ -29,6 +28,7 @@ import io.quorate.sql.type.SessionFormat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,10 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 + (found.part().isDistinct() ? "UNIQUE " : "")
                 + "INDEX "
                 + Identifiers.quote(found.part().name())
-                + (found.table().partitioning() != null && !pretty ? " ON ONLY " : " ON ")
+                + ((found.table().partitioning() != null || found.table().isPartitioned())
+                                && !pretty
+                        ? " ON ONLY "
+                        : " ON ")
                 + tableName(found.table(), pretty)
                 + " USING btree ("
                 + IntStream.range(0, found.part().orders().size())
@@ -154,6 +157,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
             return "CHECK ("
                     + expression(check.part().expressionSql(), check.table(), pretty)
                     + ")"
+                    + (check.table().inheritance().noInherit().contains(oid) ? " NO INHERIT" : "")
                     + validity(check.part().validated());
         }
         for (TypeDescriptor type : names.schema().types()) {
@@ -235,9 +239,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
     /// A value of a `pg_node_tree` column: a partition bound, or stored expressions separated by commas.
     public @Nullable String nodeTree(String tree, long relationOid, boolean pretty) {
         if (tree.equals("DEFAULT") || tree.startsWith("FOR VALUES ")) {
-            return names.schema().relation(relationOid) instanceof TablePart part
-                    ? PartitionFamily.bound(part, this)
-                    : tree;
+            return Objects.requireNonNullElse(PartitionFamily.bound(relationOid, this), tree);
         }
         TableDescriptor table = names.objects().table(relationOid);
         List<@Nullable String> shown = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -134,14 +135,16 @@ public final class DependFamily {
         if (part == null) {
             add(type(table.oid()), self, INTERNAL);
             add(type(table.oid() + TableDescriptor.ARRAY_OID_OFFSET), type(table.oid()), INTERNAL);
-        } else {
-            add(self, relation(part.parent(), 0), AUTOMATIC);
         }
-        if (table.partitioning() != null) {
-            table.partitioning()
-                    .keys()
-                    .forEach(key -> onTargets(self, Dependencies.of(key, schema)));
-        }
+        Inheritance inheritance = listed.inheritance();
+        inheritance
+                .parents()
+                .forEach(parent ->
+                        add(
+                                self,
+                                relation(parent, 0),
+                                inheritance.isPartition() ? AUTOMATIC : NORMAL));
+        inheritance.keys().forEach(key -> onTargets(self, Dependencies.of(key, schema)));
         for (ColumnDescriptor column : table.visibleColumns()) {
             Address address = relation(table.oid(), column.id());
             onType(address, column.domain() == 0 ? column.type().oid() : column.domain());

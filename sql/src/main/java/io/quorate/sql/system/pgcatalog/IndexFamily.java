@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Schema;
@@ -65,7 +66,7 @@ public final class IndexFamily {
                     .set("indisunique", index.isDistinct())
                     .set("indisprimary", index.primary())
                     .set("indimmediate", !index.deferral().isDeferrable())
-                    .set("indisvalid", index.isValid())
+                    .set("indisvalid", Hierarchy.isComplete(index, table, schema))
                     .set("indisready", index.state() != IndexDescriptor.State.DELETE_ONLY)
                     .set("indislive", true)
                     .set(
@@ -194,6 +195,12 @@ public final class IndexFamily {
         for (CheckDescriptor check : table.checks()) {
             constraint(schema, rows, listed, check.oid(), check.name(), "c")
                     .set("conkey", numbers(mentioned(table, check)))
+                    .set(
+                            "coninhcount",
+                            listed.part() == null
+                                    ? Hierarchy.parentsWithCheck(check.name(), table, schema)
+                                    : 1)
+                    .set("connoinherit", table.inheritance().noInherit().contains(check.oid()))
                     .set("convalidated", check.validated())
                     .set("conbin", check.expressionSql());
         }

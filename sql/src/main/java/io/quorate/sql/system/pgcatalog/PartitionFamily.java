@@ -3,30 +3,33 @@ package io.quorate.sql.system.pgcatalog;
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
 import io.quorate.sql.catalog.Partitioning.Limit;
 import io.quorate.sql.catalog.Partitioning.Partition;
-import io.quorate.sql.catalog.Partitioning.Strategy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -42,90 +45,162 @@ public final class PartitionFamily {
 
     private static void parents(Schema schema, RowSet rows) {
         for (ListedTable listed : ListedTable.all(schema)) {
-            TablePart part = listed.part();
-            if (part != null) {
-                parent(part.oid(), part.parent(), rows);
+            List<Long> parents = listed.inheritance().parents();
+            for (int i = 0; i < parents.size(); i++) {
+                parent(listed.table().oid(), parents.get(i), i + 1, rows);
             }
             for (IndexDescriptor index : listed.table().indexes()) {
                 ListedTable.Origin origin = listed.origins().get(index.oid());
                 if (origin != null) {
-                    parent(index.oid(), origin.parent(), rows);
+                    parent(index.oid(), origin.parent(), 1, rows);
                 }
             }
         }
     }
 
-    private static void parent(long child, long parent, RowSet rows) {
+    private static void parent(long child, long parent, int number, RowSet rows) {
         rows.row()
                 .set("inhrelid", child)
                 .set("inhparent", parent)
-                .set("inhseqno", 1)
+                .set("inhseqno", number)
                 .set("inhdetachpending", false);
     }
 
     /// The condition that the rows of a partition fit; null for what is none, or takes every row.
     public static @Nullable String constraint(Definitions definitions, long oid) {
-        TablePart part = partOf(definitions.names().schema(), oid);
-        if (part == null || part.condition().equals("true")) {
-            return null;
+        Schema schema = definitions.names().schema();
+        TableDescriptor table = storedTable(schema, oid);
+        List<String> conditions = new ArrayList<>();
+        for (Placement placed = placementOf(schema, oid);
+                placed != null;
+                placed = placementOf(schema, placed.parent())) {
+            conditions.addFirst(
+                    condition(definitions, placed, Check.present(table, "it is a partition")));
         }
-        String bound =
-                definitions.stored().check(Parser.parseExpression(part.condition()), part.table());
-        return definitions.expression(bound, part.table(), false);
+        conditions.removeIf(String::isEmpty);
+        return conditions.isEmpty()
+                ? null
+                : conditions.size() == 1
+                        ? conditions.getFirst()
+                        : "(" + String.join(" AND ", conditions) + ")";
+    }
+
+    /// Empty if the bound takes every row.
+    private static String condition(
+            Definitions definitions, Placement placed, TableDescriptor table) {
+        Partitioning parts =
+                Check.present(
+                        partsOf(definitions.names().schema(), placed.parent()),
+                        "a part of something");
+        if (placed.bound() instanceof Bound.Hash hash) {
+            return "satisfies_hash_partition('%d'::oid, %d, %d, %s)"
+                    .formatted(
+                            placed.parent(),
+                            hash.modulus(),
+                            hash.remainder(),
+                            parts.keys().stream()
+                                    .map(key -> definitions.expression(key, table, false))
+                                    .collect(Collectors.joining(", ")));
+        }
+        String condition = parts.conditionOf(placed.bound());
+        return condition.equals("true")
+                ? ""
+                : String.valueOf(
+                        definitions.expression(
+                                definitions
+                                        .stored()
+                                        .check(Parser.parseExpression(condition), table),
+                                table,
+                                false));
     }
 
     private static void partitioned(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
-            if (table.partitioning() != null) {
-                partitioned(table.oid(), table.partitioning(), rows);
+        for (ListedTable listed : ListedTable.all(schema)) {
+            TableDescriptor table = listed.table();
+            Partitioning parts = partsOf(schema, table.oid());
+            if (parts == null) {
+                continue;
             }
+            Partition rest = parts.byDefault();
+            Object[] numbers =
+                    parts.keys().stream()
+                            .map(key ->
+                                    Parser.parseExpression(key)
+                                                    instanceof Expression.ColumnReference column
+                                            ? (long)
+                                                    Check.present(
+                                                                    table.column(column.last()),
+                                                                    "a key has columns")
+                                                            .id()
+                                            : 0L)
+                            .toArray();
+            rows.row()
+                    .set("partrelid", table.oid())
+                    .set(
+                            "partstrat",
+                            switch (parts.strategy()) {
+                                case LIST -> "l";
+                                case RANGE -> "r";
+                                case HASH -> "h";
+                            })
+                    .set("partnatts", parts.keys().size())
+                    .set("partdefid", rest == null ? 0 : rest.oid())
+                    .set("partattrs", SqlArray.vector(SqlType.INT2, numbers));
         }
-        for (TablePart part : schema.parts()) {
-            if (part.partition().parts() != null) {
-                partitioned(part.oid(), part.partition().parts(), rows);
-            }
-        }
-    }
-
-    private static void partitioned(long oid, Partitioning parts, RowSet rows) {
-        Partition rest = parts.byDefault();
-        rows.row()
-                .set("partrelid", oid)
-                .set("partstrat", parts.strategy() == Strategy.LIST ? "l" : "r")
-                .set("partnatts", parts.keys().size())
-                .set("partdefid", rest == null ? 0 : rest.oid());
     }
 
     /// As PARTITION BY has it: `RANGE (a, lower(b))`; null for what is not partitioned.
     public static @Nullable String keys(Definitions definitions, long oid) {
         Schema schema = definitions.names().schema();
-        Partitioning parts = partsOf(schema, oid);
-        TableDescriptor table =
-                schema.relation(oid) instanceof TablePart part ? part.table() : schema.table(oid);
-        return parts == null
+        Inheritance.Key key = keyOf(schema, oid);
+        return key == null
                 ? null
-                : parts.keys().stream()
-                        .map(key ->
-                                Deparser.element(definitions.stored().deparse(key, table), false))
-                        .collect(Collectors.joining(", ", parts.strategy() + " (", ")"));
+                : key.keys().stream()
+                        .map(sql ->
+                                Deparser.element(
+                                        definitions.stored().deparse(sql, storedTable(schema, oid)),
+                                        false))
+                        .collect(Collectors.joining(", ", key.strategy() + " (", ")"));
     }
 
-    private static @Nullable Partitioning partsOf(Schema schema, long oid) {
+    private static @Nullable TableDescriptor storedTable(Schema schema, long oid) {
+        return schema.relation(oid) instanceof TablePart part ? part.table() : schema.table(oid);
+    }
+
+    private static Inheritance.@Nullable Key keyOf(Schema schema, long oid) {
         TableDescriptor table = schema.table(oid);
-        if (table != null) {
-            return table.partitioning();
+        if (table != null && table.isPartitioned()) {
+            return table.inheritance().key();
         }
-        TablePart part = partOf(schema, oid);
-        return part == null ? null : part.partition().parts();
+        Partitioning parts = partsOf(schema, oid);
+        return parts == null ? null : new Inheritance.Key(parts.strategy(), parts.keys());
     }
 
-    private static @Nullable TablePart partOf(Schema schema, long oid) {
-        for (TablePart part : schema.parts()) {
-            if (part.oid() == oid) {
-                return part;
-            }
-        }
-        return null;
+    /// The key and the bounds of the partitions, in whichever form they are stored.
+    private static @Nullable Partitioning partsOf(Schema schema, long oid) {
+        return switch (schema.relation(oid)) {
+            case TablePart part -> part.partition().parts();
+            case TableDescriptor table ->
+                    table.isPartitioned()
+                            ? Hierarchy.boundsBelow(table, schema)
+                            : table.partitioning();
+            case null, default -> null;
+        };
+    }
+
+    private record Placement(long parent, Bound bound) {}
+
+    /// Null for what is no partition.
+    private static @Nullable Placement placementOf(Schema schema, long oid) {
+        return switch (schema.relation(oid)) {
+            case TablePart part -> new Placement(part.parent(), part.partition().bound());
+            case TableDescriptor table when table.inheritance().bound() != null ->
+                    new Placement(
+                            table.inheritance().parents().getFirst(),
+                            Objects.requireNonNull(table.inheritance().bound()));
+
+            case null, default -> null;
+        };
     }
 
     /// The partition itself, then what it is a part of, up to the table.
@@ -141,12 +216,12 @@ public final class PartitionFamily {
     /// Records of `relid`, `parentrelid`, `isleaf` and `level`.
     public static Iterator<List<@Nullable TypedDatum>> tree(Schema schema, long oid) {
         List<List<@Nullable TypedDatum>> all = new ArrayList<>();
-        Map<Long, Integer> levels = new HashMap<>();
-        for (Member member : members(schema).values()) {
-            Integer above = levels.get(member.parent());
-            if (above != null || member.oid() == oid) {
-                int level = above == null ? 0 : above + 1;
-                levels.put(member.oid(), level);
+        Map<Long, Member> members = members(schema);
+        Map<Long, List<Member>> children =
+                members.values().stream().collect(Collectors.groupingBy(Member::parent));
+        List<Member> open = members.containsKey(oid) ? List.of(members.get(oid)) : List.of();
+        for (long level = 0; !open.isEmpty(); level++) {
+            for (Member member : open) {
                 all.add(
                         List.of(
                                 new TypedDatum(SqlType.REGCLASS, member.oid()),
@@ -154,8 +229,13 @@ public final class PartitionFamily {
                                         SqlType.REGCLASS,
                                         member.parent() == 0 ? null : member.parent()),
                                 new TypedDatum(SqlType.BOOL, member.isLeaf()),
-                                new TypedDatum(SqlType.INT4, (long) level)));
+                                new TypedDatum(SqlType.INT4, level)));
             }
+            open =
+                    open.stream()
+                            .flatMap(member ->
+                                    children.getOrDefault(member.oid(), List.of()).stream())
+                            .toList();
         }
         return all.iterator();
     }
@@ -165,18 +245,22 @@ public final class PartitionFamily {
     /// @param parent 0 for a root
     private record Member(long oid, long parent, boolean isLeaf) {}
 
-    /// By oid, each after its parent.
+    /// By oid.
     private static Map<Long, Member> members(Schema schema) {
         Map<Long, Member> members = new LinkedHashMap<>();
         for (ListedTable listed : ListedTable.all(schema)) {
             TableDescriptor table = listed.table();
-            TablePart part = listed.part();
-            boolean isLeaf = table.partitioning() == null;
-            if (part == null && isLeaf) {
+            Inheritance inheritance = listed.inheritance();
+            boolean isLeaf = inheritance.key() == null;
+            if (!inheritance.isPartition() && isLeaf) {
                 continue;
             }
             members.put(
-                    table.oid(), new Member(table.oid(), part == null ? 0 : part.parent(), isLeaf));
+                    table.oid(),
+                    new Member(
+                            table.oid(),
+                            inheritance.isPartition() ? inheritance.parents().getFirst() : 0,
+                            isLeaf));
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 ListedTable.Origin origin = listed.origins().get(index.oid());
                 if (origin != null || !isLeaf) {
@@ -190,20 +274,24 @@ public final class PartitionFamily {
     }
 
     /// For `pg_class.relpartbound`.
-    static String storedBound(TablePart part) {
-        return bound(part.partition().bound(), (value, _) -> Identifiers.literal(value));
+    static String storedBound(Bound bound) {
+        return bound(bound, (value, _) -> Identifiers.literal(value));
     }
 
-    /// As FOR VALUES has it, in the reader's formats.
-    static String bound(TablePart part, Definitions definitions) {
-        Partitioning parts =
-                Check.present(
-                        partsOf(definitions.names().schema(), part.parent()),
-                        "a part of something");
+    /// As FOR VALUES has it, in the reader's formats; null for what is no partition.
+    static @Nullable String bound(long oid, Definitions definitions) {
+        Schema schema = definitions.names().schema();
+        Placement placed = placementOf(schema, oid);
+        if (placed == null) {
+            return null;
+        }
+        List<String> keys =
+                Check.present(keyOf(schema, placed.parent()), "a part of something").keys();
+        TableDescriptor table = Check.present(storedTable(schema, oid), "it is a partition");
         return bound(
-                part.partition().bound(),
+                placed.bound(),
                 (stored, key) -> {
-                    SqlType type = definitions.stored().typeOf(parts.keys().get(key), part.table());
+                    SqlType type = definitions.stored().typeOf(keys.get(key), table);
                     Object value = Partitioning.value(type, stored);
                     String text = TypeText.encode(type, value, definitions.format());
                     boolean isNumber =
@@ -221,6 +309,12 @@ public final class PartitionFamily {
     private static String bound(Bound bound, BiFunction<String, Integer, String> shown) {
         return switch (bound) {
             case Bound.Default _ -> "DEFAULT";
+            case Bound.Hash hash ->
+                    "FOR VALUES WITH (modulus "
+                            + hash.modulus()
+                            + ", remainder "
+                            + hash.remainder()
+                            + ")";
             case Bound.In in ->
                     in.values().stream()
                             .map(value -> value == null ? "NULL" : shown.apply(value, 0))

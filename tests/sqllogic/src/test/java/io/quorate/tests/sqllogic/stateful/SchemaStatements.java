@@ -27,7 +27,15 @@ final class SchemaStatements {
         List<Column> columns =
                 new ArrayList<>(List.of(new Column("id", Family.INTEGER, false, false)));
         Table table =
-                new Table(name, Table.Kind.PLAIN, columns, List.of(), List.of(), List.of(), false);
+                new Table(
+                        name,
+                        Table.Kind.PLAIN,
+                        columns,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        false,
+                        "");
         List<String> elements = new ArrayList<>(List.of("id int"));
         for (String column : List.of("a", "b", "c")) {
             Family family = Family.any(random);
@@ -37,15 +45,9 @@ final class SchemaStatements {
         if (random.in100(25)) {
             elements.add(generatedColumn("g", table));
         }
-        if (random.in100(12)) {
-            return ("CREATE TABLE # (%s%s) PARTITION BY RANGE (id);"
-                            + " CREATE TABLE #_low PARTITION OF # FOR VALUES FROM (0) TO (4);"
-                            + " CREATE TABLE #_high PARTITION OF # %s")
-                    .replace("#", name)
-                    .formatted(
-                            String.join(", ", elements),
-                            sql.maybe(60, ", PRIMARY KEY (id)"),
-                            random.oneOf("DEFAULT", "FOR VALUES FROM (4) TO (MAXVALUE)"));
+        if (random.in100(25)) {
+            return partitioned(
+                    name, String.join(", ", elements) + sql.maybe(60, ", PRIMARY KEY (id)"));
         }
         if (random.in100(75)) {
             elements.add("PRIMARY KEY (" + random.oneOf("id", "id", "id", "a, id", "a") + ")");
@@ -56,11 +58,84 @@ final class SchemaStatements {
         return "CREATE TABLE " + name + " (" + String.join(", ", elements) + ")";
     }
 
+    private String partitioned(String name, String elements) {
+        List<String> parts =
+                switch (random.below(4)) {
+                    case 0 ->
+                            List.of(
+                                    "HASH",
+                                    "FOR VALUES WITH (MODULUS 2, REMAINDER 0)",
+                                    "FOR VALUES WITH (MODULUS 2, REMAINDER 1)");
+                    case 1 -> List.of("LIST", "FOR VALUES IN (0, 1, 3, NULL)", "DEFAULT");
+                    default ->
+                            List.of(
+                                    "RANGE",
+                                    "FOR VALUES FROM (0) TO (4)",
+                                    random.oneOf("DEFAULT", "FOR VALUES FROM (4) TO (MAXVALUE)"));
+                };
+        return ("CREATE TABLE # (%s) PARTITION BY %s (id); CREATE TABLE #_low PARTITION OF # %s; CREATE TABLE #_high PARTITION OF # %s"
+                        + sql.maybe(
+                                25,
+                                " PARTITION BY RANGE (id); CREATE TABLE #_rest PARTITION OF #_high DEFAULT"))
+                .replace("#", name)
+                .formatted(elements, parts.get(0), parts.get(1), parts.get(2));
+    }
+
+    /// Gives a table a child, or takes one away.
+    private String changeChildren(Table table) {
+        List<Table> children =
+                tables.stream().filter(each -> each.parent().equals(table.name())).toList();
+        // Tables that were its children, or may become so.
+        List<Table> alike =
+                tables.stream()
+                        .filter(each ->
+                                each.kind() != Table.Kind.VIEW
+                                        && each.parent().isEmpty()
+                                        && !each.equals(table)
+                                        && each.columns().size() == table.columns().size())
+                        .toList();
+        boolean isPartitioned = table.kind() == Table.Kind.PARTITIONED;
+        if (!children.isEmpty() && random.in100(40)) {
+            String child = random.oneOf(children).name();
+            return isPartitioned
+                    ? "ALTER TABLE " + table.name() + " DETACH PARTITION " + child
+                    : "ALTER TABLE " + child + " NO INHERIT " + table.name();
+        }
+        if (!alike.isEmpty() && random.in100(60)) {
+            String child = random.oneOf(alike).name();
+            return isPartitioned
+                    ? "ALTER TABLE " + table.name() + " ATTACH PARTITION " + child + " " + bound()
+                    : "ALTER TABLE " + child + " INHERIT " + table.name();
+        }
+        return "CREATE TABLE one.t"
+                + number
+                + (isPartitioned
+                        ? " PARTITION OF " + table.name() + " " + bound()
+                        : " ("
+                                + sql.maybe(50, columnDefinition("e" + number, Family.any(random)))
+                                + ") INHERITS ("
+                                + table.name()
+                                + ")");
+    }
+
+    private String bound() {
+        int from = random.below(8);
+        return random.oneOf(
+                "DEFAULT",
+                "FOR VALUES FROM (0) TO (4)",
+                "FOR VALUES FROM (%d) TO (%d)".formatted(from, from + 2),
+                "FOR VALUES IN (" + from + ")",
+                "FOR VALUES WITH (MODULUS 2, REMAINDER " + from % 2 + ")");
+    }
+
     String change() {
-        Table table = random.oneOf(tables.stream().filter(Table::holdsRows).toList());
+        Table table =
+                random.oneOf(
+                        tables.stream().filter(each -> each.kind() != Table.Kind.VIEW).toList());
         String name = sql.name(table);
         String cascade = sql.maybe(50, " CASCADE");
-        return switch (random.below(24)) {
+        return switch (random.below(28)) {
+            case 11, 12, 13, 14 -> changeChildren(table);
             case 0, 1, 2, 3 -> createIndex(table);
             case 4 ->
                     table.indexes().isEmpty()
@@ -207,7 +282,7 @@ final class SchemaStatements {
     private String foreignKey(Table table) {
         List<Table> parents =
                 tables.stream()
-                        .filter(each -> each.kind() == Table.Kind.PLAIN && !each.keys().isEmpty())
+                        .filter(each -> each.kind() != Table.Kind.VIEW && !each.keys().isEmpty())
                         .toList();
         if (parents.isEmpty()) {
             return unique(table);

@@ -9,7 +9,8 @@ import java.util.List;
 /// @param name with its schema
 /// @param keys the column lists of its unique indexes
 /// @param constraints without the primary key, which Quorate cannot drop
-/// @param hasDeferrableKey for a view, whether any table has one
+/// @param hasDeferrableKey for a view or partitioned table, whether any table has one
+/// @param parent the name of its first; empty for none
 record Table(
         String name,
         Kind kind,
@@ -17,7 +18,8 @@ record Table(
         List<String> keys,
         List<String> indexes,
         List<String> constraints,
-        boolean hasDeferrableKey) {
+        boolean hasDeferrableKey,
+        String parent) {
     enum Kind {
         PLAIN,
         PARTITIONED,
@@ -28,7 +30,7 @@ record Table(
     private static final String CATALOG =
             """
             SELECT relnamespace::regnamespace || '.' || relname,
-              CASE WHEN relispartition THEN 'PARTITION' WHEN relkind = 'p' THEN 'PARTITIONED'
+              CASE WHEN relkind = 'p' THEN 'PARTITIONED' WHEN relispartition THEN 'PARTITION'
                 WHEN relkind = 'v' THEN 'VIEW' ELSE 'PLAIN' END,
               (SELECT string_agg(concat_ws(' ', attname, (SELECT typname FROM pg_type WHERE oid = atttypid),
                     attgenerated <> '', EXISTS (SELECT FROM pg_index
@@ -41,7 +43,9 @@ record Table(
                 FROM pg_index JOIN pg_class i ON i.oid = indexrelid WHERE indrelid = c.oid),
               (SELECT string_agg(conname, ';' ORDER BY conname)
                 FROM pg_constraint WHERE conrelid = c.oid AND contype <> 'p' AND conparentid = 0),
-              EXISTS (SELECT FROM pg_index WHERE NOT indimmediate AND (indrelid = c.oid OR relkind = 'v'))
+              EXISTS (SELECT FROM pg_index WHERE NOT indimmediate AND (indrelid = c.oid OR relkind <> 'r')),
+              (SELECT p.relnamespace::regnamespace || '.' || p.relname
+                FROM pg_inherits JOIN pg_class p ON p.oid = inhparent WHERE inhrelid = c.oid AND inhseqno = 1)
             FROM pg_class c WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v') ORDER BY 1
             """;
 
@@ -68,7 +72,8 @@ record Table(
                                 list(fields[3]),
                                 list(fields[4]),
                                 list(fields[5]),
-                                fields[6].equals("t")));
+                                fields[6].equals("t"),
+                                String.join("", list(fields[7]))));
             }
         }
         return tables;

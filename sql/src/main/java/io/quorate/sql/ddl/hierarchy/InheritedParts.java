@@ -1,0 +1,267 @@
+package io.quorate.sql.ddl.hierarchy;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DefaultNames;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.ConstraintChanges;
+import io.quorate.sql.ddl.table.ForeignKeys;
+import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.PartitionChanges;
+import io.quorate.sql.ddl.table.TableChanges;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Gives a child the checks, indexes and foreign keys of its parent, and so the tables below it. What the child already
+/// has is linked instead of built again. The caller has taken these tables over.
+final class InheritedParts {
+    private final IndexChanges indexes;
+    private final DdlSession session;
+    private final SchemaTransaction changes;
+
+    InheritedParts(IndexChanges indexes, DdlSession session) {
+        this.indexes = indexes;
+        this.session = session;
+        this.changes = session.changes();
+    }
+
+    private TableDescriptor current(TableDescriptor table) {
+        return TableChanges.current(changes, table);
+    }
+
+    private List<TableDescriptor> childrenOf(TableDescriptor table) {
+        return changes.known().childrenOf(table);
+    }
+
+    /// The indexes and foreign keys of a partitioned table. An index that is being built counts, since its build may
+    /// have passed the other partitions by the time this one is visible.
+    void giveKeys(TableDescriptor parent, TableDescriptor partition) {
+        for (IndexDescriptor index : parent.indexes()) {
+            if (!index.columnIds().isEmpty() && index.state() != IndexDescriptor.State.DROPPING) {
+                giveIndex(index, parent, partition);
+            }
+        }
+        parent.foreignKeys().forEach(key -> giveForeignKey(key, parent, partition));
+    }
+
+    /// Hands down what a table has gained.
+    void handDown(TableDescriptor before) {
+        TableDescriptor table = current(before);
+        for (TableDescriptor child : childrenOf(table)) {
+            for (CheckDescriptor check : Hierarchy.inheritableChecks(table)) {
+                if (before.checks().stream().noneMatch(old -> old.oid() == check.oid())) {
+                    giveCheck(check, child, true);
+                }
+            }
+            if (!table.isPartitioned()) {
+                continue;
+            }
+            for (IndexDescriptor index : table.indexes()) {
+                if (!index.columnIds().isEmpty() && before.index(index.oid()) == null) {
+                    giveIndex(index, table, child);
+                }
+            }
+            for (ForeignKeyDescriptor key : table.foreignKeys()) {
+                if (before.foreignKeys().stream().noneMatch(old -> old.oid() == key.oid())) {
+                    giveForeignKey(key, table, child);
+                }
+            }
+        }
+    }
+
+    /// @param tellsMerge whether a check that the child has already is worth a notice
+    void giveCheck(CheckDescriptor check, TableDescriptor found, boolean tellsMerge) {
+        TableDescriptor child = current(found);
+        CheckDescriptor own = checkNamed(check.name(), child);
+        if (own == null
+                ? child.hasConstraint(check.name())
+                : !own.expressionSql().equals(check.expressionSql())) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_OBJECT,
+                    "constraint \"%s\" for relation \"%s\" already exists"
+                            .formatted(check.name(), child.name()));
+        }
+        if (own != null) {
+            requireMergeable(check, own, child);
+            if (tellsMerge) {
+                session.notice(
+                        "00000",
+                        "merging constraint \"" + check.name() + "\" with inherited definition");
+            }
+            if (child.inheritance().isPartition()) {
+                link(child, own.oid(), check.oid());
+            }
+            return;
+        }
+        if (check.validated() && Backfill.hasRows(child, changes)) {
+            ConstraintChanges.validate(check, child, session);
+        }
+        CheckDescriptor copy = check.withOid(changes.newId());
+        changes.put(
+                child.withChecks(Stream.concat(child.checks().stream(), Stream.of(copy)).toList()));
+        link(child, copy.oid(), check.oid());
+        childrenOf(child).forEach(below -> giveCheck(copy, below, tellsMerge));
+    }
+
+    private static void requireMergeable(
+            CheckDescriptor check, CheckDescriptor own, TableDescriptor child) {
+        boolean isNoInherit = child.inheritance().noInherit().contains(own.oid());
+        if (isNoInherit || (check.validated() && !own.validated())) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "constraint \"%s\" conflicts with %s constraint on child table \"%s\""
+                            .formatted(
+                                    check.name(),
+                                    isNoInherit ? "non-inherited" : "NOT VALID",
+                                    child.name()));
+        }
+    }
+
+    static @Nullable CheckDescriptor checkNamed(String name, TableDescriptor table) {
+        return table.checks().stream()
+                .filter(check -> check.name().equals(name))
+                .findAny()
+                .orElse(null);
+    }
+
+    private void giveIndex(IndexDescriptor index, TableDescriptor parent, TableDescriptor found) {
+        TableDescriptor partition = current(found);
+        if (!adoptIndex(index, parent, partition)) {
+            IndexDescriptor copy = copyIndex(index, parent, partition, false);
+            childrenOf(partition).forEach(below -> giveIndex(copy, current(partition), below));
+        }
+    }
+
+    /// False if the partition has no index like the parent's.
+    boolean adoptIndex(IndexDescriptor index, TableDescriptor parent, TableDescriptor partition) {
+        if (Hierarchy.copyOf(index.oid(), partition) != null) {
+            return true;
+        }
+        for (IndexDescriptor own : partition.indexes()) {
+            if (partition.inheritance().originOf(own.oid()) == 0
+                    && serves(own, partition, index, parent)
+                    && Hierarchy.isComplete(own, partition, changes.known())) {
+                link(partition, own.oid(), index.oid());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// For the partition alone.
+    IndexDescriptor copyIndex(
+            IndexDescriptor index,
+            TableDescriptor parent,
+            TableDescriptor partition,
+            boolean isOnline) {
+        if (index.isDistinct()) {
+            PartitionChanges.checkKey(
+                    partition,
+                    index.primary() ? "PRIMARY KEY" : "UNIQUE",
+                    parent.columnsOf(index).stream()
+                            .limit(index.columnIds().size())
+                            .filter(column -> !column.isHidden())
+                            .map(ColumnDescriptor::name)
+                            .toList());
+        }
+        IndexDescriptor copy = indexes.copy(index, parent, partition, isOnline, session);
+        link(partition, copy.oid(), index.oid());
+        return copy;
+    }
+
+    /// Whether a partition's index can be its part of the parent's.
+    static boolean serves(
+            IndexDescriptor own,
+            TableDescriptor partition,
+            IndexDescriptor index,
+            TableDescriptor parent) {
+        return (index.constraint() == null || own.constraint() != null)
+                && definition(own, partition).equals(definition(index, parent));
+    }
+
+    /// Equal for indexes that have the same entries for the same rows.
+    static List<Object> definition(IndexDescriptor index, TableDescriptor table) {
+        Stream<ColumnDescriptor> predicate =
+                table.columns().stream().filter(column -> column.id() == index.predicateId());
+        return List.of(
+                index.isDistinct(),
+                index.deferral(),
+                index.isPartial(),
+                index.orders(),
+                Stream.concat(table.columnsOf(index).stream(), predicate)
+                        .map(column ->
+                                List.of(
+                                        column.isHidden(),
+                                        column.isHidden()
+                                                ? String.valueOf(column.defaultSql())
+                                                : column.name()))
+                        .toList());
+    }
+
+    private void giveForeignKey(
+            ForeignKeyDescriptor key, TableDescriptor parent, TableDescriptor found) {
+        TableDescriptor partition = current(found);
+        ForeignKeyDescriptor like =
+                key.withColumns(id -> Hierarchy.columnIn(partition, parent, id).id());
+        for (ForeignKeyDescriptor own : partition.foreignKeys()) {
+            if (partition.inheritance().originOf(own.oid()) == 0
+                    && own.equals(like.withOid(own.oid()).withName(own.name()))) {
+                link(partition, own.oid(), key.oid());
+                return;
+            }
+        }
+        // Without rows nothing needs the writers of the referenced table to stop: their statements
+        // check which partitions
+        // there are, and their row locks keep new references out.
+        if (Backfill.hasRows(partition, changes)) {
+            TableDescriptor referenced =
+                    Check.present(
+                            changes.known().table(key.referencedTable()),
+                            "a referenced table exists");
+            changes.blockWrites(Hierarchy.withPartitions(referenced, changes.known()));
+            ForeignKeys.validate(like, partition, current(referenced), session);
+        }
+        String columns =
+                like.columnIds().stream()
+                        .map(id -> partition.columns().get(partition.positionOf(id)).name())
+                        .collect(Collectors.joining("_"));
+        ForeignKeyDescriptor copy =
+                like.withOid(changes.newId())
+                        .withName(
+                                partition.hasConstraint(key.name())
+                                        ? DefaultNames.choose(
+                                                partition.name(),
+                                                columns,
+                                                "fkey",
+                                                name -> !partition.hasConstraint(name))
+                                        : key.name());
+        changes.put(
+                current(partition)
+                        .withForeignKeys(
+                                Stream.concat(partition.foreignKeys().stream(), Stream.of(copy))
+                                        .toList()));
+        link(partition, copy.oid(), key.oid());
+        childrenOf(partition).forEach(below -> giveForeignKey(copy, current(partition), below));
+    }
+
+    /// Writers need not know of links.
+    ///
+    /// @param origin 0 makes the object the table's own
+    void link(TableDescriptor found, long oid, long origin) {
+        TableDescriptor table = current(found);
+        changes.put(
+                table.withInheritance(table.inheritance().withLink(oid, origin))
+                        .compatibleWith(table));
+    }
+}

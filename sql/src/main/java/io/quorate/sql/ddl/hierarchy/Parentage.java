@@ -1,0 +1,305 @@
+package io.quorate.sql.ddl.hierarchy;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Inheritance;
+import io.quorate.sql.catalog.Partitioning.Bound;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.ForeignKeys;
+import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.PartitionBounds;
+import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.ast.TableStatement.CreateTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Makes a table the child of another, and ends that: PARTITION OF, ATTACH and DETACH PARTITION, INHERITS, INHERIT and NO
+/// INHERIT. No row moves.
+public final class Parentage {
+    private final DdlSession session;
+    private final SchemaTransaction changes;
+    private final InheritedParts parts;
+
+    public Parentage(IndexChanges indexes, DdlSession session) {
+        this.session = session;
+        this.changes = session.changes();
+        this.parts = new InheritedParts(indexes, session);
+    }
+
+    /// The parents that CREATE TABLE names, locked against other changes.
+    public List<TableDescriptor> parentsOf(CreateTable statement, String schema) {
+        TableStatement.PartitionOf of = statement.partitionOf();
+        if (!statement.inherits().isEmpty() && !changes.allowsInheritance()) {
+            throw DdlErrors.needsInheritance("INHERITS");
+        }
+        if (!statement.inherits().isEmpty() && statement.partitionBy() != null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "cannot create partitioned table as inheritance child");
+        }
+        List<TableDescriptor> parents = new ArrayList<>();
+        for (QualifiedName name : of == null ? statement.inherits() : List.of(of.parent())) {
+            TableDescriptor parent = ParentRules.table(name, session);
+            if (of == null) {
+                ParentRules.requireInheritable(parent);
+            } else {
+                ParentRules.requirePartitioned(parent);
+            }
+            ParentRules.requireSamePersistence("create", schema, parent);
+            if (parents.stream().anyMatch(each -> each.oid() == parent.oid())) {
+                throw ParentRules.inheritedTwice(parent);
+            }
+            changes.changeChildrenOf(parent);
+            parents.add(current(parent));
+        }
+        return parents;
+    }
+
+    /// Puts a new table below its parents, whose columns it has.
+    ///
+    /// @param inheritedColumns the ids of those that the statement did not define
+    public void adopt(
+            TableDescriptor table,
+            CreateTable statement,
+            List<TableDescriptor> parents,
+            List<Integer> inheritedColumns) {
+        TableStatement.PartitionOf of = statement.partitionOf();
+        if (of != null) {
+            TableDescriptor parent = current(parents.getFirst());
+            join(
+                    table.replicas() == 0
+                            ? table.change().replicas(parent.replicas()).build()
+                            : table,
+                    parent,
+                    of.bound());
+            return;
+        }
+        changes.put(
+                table.withInheritance(
+                        table.inheritance()
+                                .withParents(
+                                        parents.stream().map(TableDescriptor::oid).toList(), null)
+                                .withInheritedColumns(inheritedColumns)));
+        for (TableDescriptor parent : parents) {
+            Hierarchy.inheritableChecks(parent)
+                    .forEach(check ->
+                            parts.giveCheck(
+                                    check.withValidated(true),
+                                    table,
+                                    InheritedParts.checkNamed(check.name(), table) != null));
+        }
+    }
+
+    public void attach(TableDescriptor found, AlterAction.AttachPartition attach) {
+        if (!found.isPartitioned()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "table \"" + found.name() + "\" is not partitioned");
+        }
+        if (Relations.find(attach.table(), session) instanceof TableDescriptor view
+                && view.query() != null) {
+            throw ParentRules.wrongType(
+                            "ALTER action ATTACH PARTITION cannot be performed on relation \""
+                                    + view.name()
+                                    + "\"")
+                    .withDetail("This operation is not supported for materialized views.");
+        }
+        TableDescriptor table = ParentRules.table(attach.table(), session);
+        ParentRules.requireAttachable(table, found, changes.known());
+        ParentRules.requireAlike(table, found);
+        changes.changeChildrenOf(found);
+        takeOverTree(table);
+        join(current(table), current(found), attach.bound());
+    }
+
+    private void join(
+            TableDescriptor table, TableDescriptor parent, TableStatement.PartitionBound written) {
+
+        List<TableDescriptor> siblings = changes.known().childrenOf(parent);
+
+        Bound bound =
+                new PartitionBounds(parent, Hierarchy.boundsBelow(parent, changes.known()), session)
+                        .bound(table.name(), written);
+        // Its writers must learn that it takes fewer rows.
+        List<TableDescriptor> defaults =
+                siblings.stream()
+                        .filter(each -> each.inheritance().bound() instanceof Bound.Default)
+                        .toList();
+        defaults.forEach(this::takeOverTree);
+
+        changes.put(
+                table.withInheritance(
+                        table.inheritance()
+                                .withParents(List.of(parent.oid()), bound)
+                                .withInheritedColumns(
+                                        table.visibleColumns().stream()
+                                                .map(ColumnDescriptor::id)
+                                                .toList())));
+        Hierarchy.tree(current(table), changes.known()).forEach(this::requireRowsInBounds);
+        for (TableDescriptor rest : defaults) {
+            Hierarchy.tree(current(rest), changes.known()).forEach(this::requireRowsInDefault);
+        }
+        parent.checks().forEach(check -> parts.giveCheck(check, table, false));
+        parts.giveKeys(parent, table);
+    }
+
+    private void requireRowsInBounds(TableDescriptor table) {
+        changes.transaction().beginStatement();
+        if (Backfill.hasRows(table, changes)) {
+            TableDescriptor unchecked = table.withChecks(List.of());
+
+            var conversion = session.conversion(unchecked, unchecked, Map.of());
+            Backfill.forEachRow(
+                    table,
+                    changes,
+                    row -> {
+                        var _ = conversion.apply(row);
+                    });
+        }
+    }
+
+    private void requireRowsInDefault(TableDescriptor table) {
+        try {
+            requireRowsInBounds(table);
+        } catch (QuorateException error) {
+            throw error.code() != ErrorCode.CHECK_VIOLATION
+                    ? error
+                    : new QuorateException(
+                            error.code(),
+                            "updated partition constraint for default partition \""
+                                    + table.name()
+                                    + "\" would be violated by some row",
+                            error);
+        }
+    }
+
+    public void detach(TableDescriptor parent, AlterAction.DetachPartition detach) {
+        if (!parent.isPartitioned()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "table \"" + parent.name() + "\" is not partitioned");
+        }
+        TableDescriptor table = ParentRules.table(detach.table(), session);
+        if (!table.inheritance().parents().contains(parent.oid())) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_TABLE,
+                    "relation \"%s\" is not a partition of relation \"%s\""
+                            .formatted(table.name(), parent.name()));
+        }
+        changes.changeChildrenOf(parent);
+        // Also waits for the transactions that have referred to one of its rows.
+        takeOverTree(table);
+        for (Schema.Reference reference : Hierarchy.referencesAbove(table, changes.known())) {
+            // A transaction that keeps its snapshot must see all referring rows.
+            if (changes.keepsSnapshot()) {
+                changes.blockWrites(Hierarchy.withPartitions(reference.table(), changes.known()));
+            }
+            ForeignKeys.requireUnreferenced(
+                    current(table),
+                    reference,
+                    Check.present(
+                            changes.known().table(reference.key().referencedTable()),
+                            "a referenced table exists"),
+                    session);
+        }
+        release(current(table), parent);
+    }
+
+    public void inherit(TableDescriptor found, AlterAction.Inherit inherit) {
+        if (!changes.allowsInheritance()) {
+            throw DdlErrors.needsInheritance("INHERIT");
+        }
+        if (found.inheritance().isPartition()
+                || found.isPartitioned()
+                || found.partitioning() != null) {
+            throw ParentRules.wrongType(
+                    "cannot change inheritance of %s"
+                            .formatted(
+                                    found.inheritance().isPartition()
+                                            ? "a partition"
+                                            : "partitioned table"));
+        }
+        TableDescriptor parent = ParentRules.table(inherit.parent(), session);
+        ParentRules.requireInheritable(parent);
+        ParentRules.requireSamePersistence("attach", found.schema(), parent);
+        changes.changeChildrenOf(parent);
+        takeOverTree(found);
+        TableDescriptor table = current(found);
+        ParentRules.refuseCycle(table, parent, changes.known());
+        List<Long> parents = new ArrayList<>(table.inheritance().parents());
+        if (parents.contains(parent.oid())) {
+            throw ParentRules.inheritedTwice(parent);
+        }
+        ParentRules.requireAlike(table, parent);
+        parents.add(parent.oid());
+        changes.put(table.withInheritance(table.inheritance().withParents(parents, null)));
+        Hierarchy.inheritableChecks(parent).forEach(check -> parts.giveCheck(check, table, false));
+    }
+
+    public void disinherit(TableDescriptor table, AlterAction.NoInherit action) {
+        if (table.inheritance().isPartition()) {
+            throw ParentRules.wrongType("cannot change inheritance of a partition");
+        }
+        TableDescriptor parent = ParentRules.table(action.parent(), session);
+        if (!table.inheritance().parents().contains(parent.oid())) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_TABLE,
+                    "relation \"%s\" is not a parent of relation \"%s\""
+                            .formatted(parent.name(), table.name()));
+        }
+        changes.changeChildrenOf(parent);
+        changes.takeOver(List.of(table));
+        release(current(table), parent);
+    }
+
+    /// What only that parent gave the table becomes its own.
+    private void release(TableDescriptor table, TableDescriptor parent) {
+        Inheritance rest =
+                table.inheritance()
+                        .withParents(
+                                table.inheritance().parents().stream()
+                                        .filter(oid -> oid != parent.oid())
+                                        .toList(),
+                                null);
+        TableDescriptor released = table.withInheritance(rest);
+        Schema schema = changes.known();
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            if (Hierarchy.parentsWithColumn(column.name(), released, schema) == 0) {
+                rest = rest.withColumn(column.id(), false);
+            }
+        }
+        for (Inheritance.Link link : table.inheritance().links()) {
+            if (table.checks().stream()
+                    .noneMatch(check ->
+                            check.oid() == link.oid()
+                                    && Hierarchy.parentsWithCheck(check.name(), released, schema)
+                                            > 0)) {
+                rest = rest.withLink(link.oid(), 0);
+            }
+        }
+        changes.put(table.withInheritance(rest));
+    }
+
+    private void takeOverTree(TableDescriptor table) {
+        List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
+        changes.takeOver(tree);
+        tree.forEach(each -> session.refusePending(each, "ALTER TABLE"));
+    }
+
+    private TableDescriptor current(TableDescriptor table) {
+        return TableChanges.current(changes, table);
+    }
+}

@@ -1,0 +1,173 @@
+package io.quorate.sql.ddl.hierarchy;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.TableStatement;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The indexes of partitioned tables. Such an index has no entries: each partition has a copy, which is linked to it.
+public final class TreeIndexes {
+    private final IndexChanges indexes;
+    private final DdlSession session;
+    private final SchemaTransaction changes;
+    private final InheritedParts parts;
+
+    private record Found(TableDescriptor table, IndexDescriptor index) {}
+
+    public TreeIndexes(IndexChanges indexes, DdlSession session) {
+        this.indexes = indexes;
+        this.session = session;
+        this.changes = session.changes();
+        this.parts = new InheritedParts(indexes, session);
+    }
+
+    /// As [io.quorate.sql.ddl.DdlExecutor#createIndex]. A concurrent build goes on with [#copyTo].
+    public @Nullable Target create(
+            TableStatement.CreateIndex statement, TableDescriptor table, boolean isOnline) {
+        boolean isSkipped =
+                statement.name() != null
+                        && changes.known().isTaken(table.schema(), statement.name().text());
+        if (statement.only() || isSkipped || (isOnline && !changes.temporary().has(table))) {
+            return indexes.create(statement, table, isOnline, session);
+        }
+        changes.blockWrites(Hierarchy.tree(table, changes.known()));
+        TableDescriptor before = TableChanges.current(changes, table);
+        indexes.create(statement, before, false, session);
+        parts.handDown(before);
+        return null;
+    }
+
+    /// The first step of a concurrent build on one partition; null if it needs none.
+    public @Nullable Target copyTo(long partitionOid, Target above) {
+        TableDescriptor parent = changes.known().table(above.table());
+        TableDescriptor partition = changes.known().table(partitionOid);
+        IndexDescriptor index = parent == null ? null : parent.index(above.index().oid());
+        if (parent == null
+                || index == null
+                || partition == null
+                || !partition.inheritance().parents().contains(parent.oid())) {
+            return null;
+        }
+        changes.lockAgainstChanges(partition);
+        return parts.adoptIndex(index, parent, partition)
+                ? null
+                : new Target(partitionOid, parts.copyIndex(index, parent, partition, true));
+    }
+
+    /// ALTER INDEX … ATTACH PARTITION.
+    public void attach(QualifiedName parentName, QualifiedName childName) {
+        Found parent = find(parentName);
+        Found child = find(childName);
+        if (!parent.table().isPartitioned()) {
+            throw ParentRules.wrongType(
+                    "\"%s\" is not a partitioned index".formatted(parent.index().name()));
+        }
+        long origin = child.table().inheritance().originOf(child.index().oid());
+        if (origin == parent.index().oid()) {
+            return;
+        }
+        String partition = child.table().name();
+        if (Hierarchy.copyOf(parent.index().oid(), child.table()) != null) {
+            throw refused(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    parent,
+                    child,
+                    "Another index is already attached for partition \"%s\".".formatted(partition));
+        }
+        if (origin != 0) {
+            throw refused(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    parent,
+                    child,
+                    "Index \"%s\" is already attached to another index."
+                            .formatted(child.index().name()));
+        }
+        if (!child.table().inheritance().parents().contains(parent.table().oid())) {
+            throw refused(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    parent,
+                    child,
+                    "Index \"%s\" is not an index for any partition of table \"%s\"."
+                            .formatted(child.index().name(), parent.table().name()));
+        }
+        if (!InheritedParts.definition(child.index(), child.table())
+                .equals(InheritedParts.definition(parent.index(), parent.table()))) {
+            throw refused(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    parent,
+                    child,
+                    "The index definitions do not match.");
+        }
+        if (!InheritedParts.serves(child.index(), child.table(), parent.index(), parent.table())) {
+            throw refused(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    parent,
+                    child,
+                    "The index \"%s\" belongs to a constraint in table \"%s\" but no constraint exists for index \"%s\"."
+                            .formatted(
+                                    parent.index().name(),
+                                    parent.table().name(),
+                                    child.index().name()));
+        }
+        changes.lockAgainstChanges(parent.table());
+        changes.lockAgainstChanges(child.table());
+        parts.link(child.table(), child.index().oid(), parent.index().oid());
+    }
+
+    private static QuorateException refused(
+            ErrorCode code, Found parent, Found child, String detail) {
+        return new QuorateException(
+                        code,
+                        "cannot attach index \"%s\" as a partition of index \"%s\""
+                                .formatted(child.index().name(), parent.index().name()))
+                .withDetail(detail);
+    }
+
+    private Found find(QualifiedName name) {
+        TableDescriptor table =
+                changes.known()
+                        .findTableOfIndex(
+                                ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        if (table == null) {
+            throw Relations.find(name, session) != null
+                    ? ParentRules.wrongType("\"%s\" is not an index".formatted(name.last()))
+                    : new QuorateException(
+                            ErrorCode.UNDEFINED_TABLE,
+                            "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+        }
+        return new Found(
+                table,
+                table.indexes().stream()
+                        .filter(index -> index.name().equals(name.last()))
+                        .findFirst()
+                        .orElseThrow());
+    }
+
+    /// An index and its copies at all levels, from the top.
+    public static List<Target> withCopies(
+            TableDescriptor table, IndexDescriptor index, Schema schema) {
+        List<Target> all = new ArrayList<>(List.of(new Target(table.oid(), index)));
+        for (TableDescriptor partition :
+                table.isPartitioned() ? schema.childrenOf(table) : List.<TableDescriptor>of()) {
+            IndexDescriptor copy = Hierarchy.copyOf(index.oid(), partition);
+            if (copy != null) {
+                all.addAll(withCopies(partition, copy, schema));
+            }
+        }
+        return all;
+    }
+}

@@ -1,0 +1,71 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.TableRows;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Checks and writes the rows of a change. They have the columns of the table that the statement names, wherever they
+/// are stored.
+sealed interface TableWriter permits RowWriter, TreeWriter {
+    static TableWriter of(PlanNode.ChangedTable table, Frame frame) {
+        PlanNode.Members members = table.members();
+        return members == null
+                ? new RowWriter(table, frame)
+                : new TreeWriter(table, members, frame);
+    }
+
+    /// A row that may be changed: the input's own where nothing is computed into it.
+    @Nullable Object[] own(@Nullable Object[] row);
+
+    /// [#checkForTable], then [#checkViews].
+    void check(@Nullable Object[] row);
+
+    /// Computes the generated columns of a new row, and refuses it where no partition takes it (23514), or it breaks
+    /// NOT NULL (23502) or a CHECK (23514).
+    void checkForTable(@Nullable Object[] row);
+
+    /// Refuses a row that a view would not show (44000).
+    void checkViews(@Nullable Object[] row);
+
+    /// As [#checkForTable], for the next version of a row. Returns the key that it will have.
+    ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] newRow);
+
+    /// The key that a new row will have.
+    ByteSlice newKey(@Nullable Object[] row);
+
+    void insert(ByteSlice key, @Nullable Object[] row);
+
+    /// Inserts a row whose keys in the indexes of `absent` are locked and known not to exist.
+    void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent);
+
+    void delete(ByteSlice key, @Nullable Object[] row);
+
+    /// The first half of an update: takes away the keys that the new row does not have.
+    void removeOld(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow);
+
+    /// The second half: writes the keys of the new row. All first halves of a statement come before its second halves, so
+    /// that rows may exchange their keys.
+    void writeNew(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow);
+
+    @Nullable Object[] decode(ByteSlice key, ByteSlice value);
+
+    /// A unique index that decides about a conflict, and a row's key in it.
+    ///
+    /// @param key null where the row has none, or a NULL makes it unlike any other
+    record Arbiter(TableRows rows, IndexDescriptor index, @Nullable ByteSlice key) {}
+
+    /// @param row checked, or the old row of an update
+    List<Arbiter> arbiters(PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row);
+}

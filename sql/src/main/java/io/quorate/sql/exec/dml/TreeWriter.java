@@ -1,0 +1,247 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.ErrorObject;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.algebra.TableTree.Member;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Hands each row of a change to the partition or inheritor that has it or takes it.
+final class TreeWriter implements TableWriter {
+    private final TableTree tree;
+    private final PlanNode.Members members;
+    private final Frame frame;
+
+    /// For what the root asks of all rows.
+    private final RowWriter root;
+
+    /// By the number of the member. Looked up by key only.
+    private final Map<Integer, RowWriter> writers = new HashMap<>();
+
+    TreeWriter(PlanNode.ChangedTable table, PlanNode.Members members, Frame frame) {
+        this.tree = members.tree();
+        this.members = members;
+        this.frame = frame;
+        this.root = new RowWriter(table, frame);
+    }
+
+    @Override
+    public @Nullable Object[] own(@Nullable Object[] row) {
+        return row.clone();
+    }
+
+    @Override
+    public void check(@Nullable Object[] row) {
+        checkForTable(row);
+        checkViews(row);
+    }
+
+    @Override
+    public void checkForTable(@Nullable Object[] row) {
+        checkIn(route(row), row);
+    }
+
+    @Override
+    public void checkViews(@Nullable Object[] row) {
+        root.checkViews(row);
+    }
+
+    @Override
+    public ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] newRow) {
+        Member from = tree.memberOf(oldKey);
+        Member to = tree.isPartitioned() ? route(newRow) : from;
+        @Nullable Object[] stored = checkIn(to, newRow);
+        return to.number() == from.number() && to.table().hasHiddenRowId()
+                ? oldKey
+                : writerOf(to).newKey(stored);
+    }
+
+    /// Returns the member's row, and copies what it computes back.
+    private @Nullable Object[] checkIn(Member member, @Nullable Object[] row) {
+        @Nullable Object[] stored = stored(member, row);
+        writerOf(member).checkForTable(stored);
+        copyBack(member, stored, row);
+        return stored;
+    }
+
+    private Member route(@Nullable Object[] row) {
+        root.checkConstraints(row);
+        return switch (tree.route(key -> frame.evaluate(members.keys().get(key), row))) {
+            case Member member -> member;
+            case TableTree.Branch branch -> throw noPartition(branch, row);
+        };
+    }
+
+    @Override
+    public ByteSlice newKey(@Nullable Object[] row) {
+        Member member = route(row);
+        return writerOf(member).newKey(stored(member, row));
+    }
+
+    @Override
+    public void insert(ByteSlice key, @Nullable Object[] row) {
+        insert(key, row, List.of());
+    }
+
+    @Override
+    public void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
+        Member member = counted(key);
+        writerOf(member).insert(key, indexed(member, row), absent);
+    }
+
+    @Override
+    public void delete(ByteSlice key, @Nullable Object[] row) {
+        Member member = counted(key);
+        writerOf(member).delete(key, stored(member, row));
+    }
+
+    @Override
+    public void removeOld(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {
+        Member from = tree.memberOf(oldKey);
+        if (from.number() == tree.memberOf(newKey).number()) {
+            writerOf(from).removeOld(oldKey, stored(from, oldRow), newKey, indexed(from, newRow));
+        } else {
+            writerOf(from).remove(oldKey, stored(from, oldRow));
+        }
+    }
+
+    @Override
+    public void writeNew(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {
+        Member from = tree.memberOf(oldKey);
+        Member to = counted(newKey);
+        if (from.number() == to.number()) {
+            writerOf(to).writeNew(oldKey, stored(to, oldRow), newKey, indexed(to, newRow));
+        } else {
+            writerOf(to).insert(newKey, indexed(to, newRow));
+            frame.run()
+                    .checks()
+                    .moved(tableOf(from), tableOf(to), stored(from, oldRow), stored(from, newRow));
+        }
+    }
+
+    @Override
+    public @Nullable Object[] decode(ByteSlice key, ByteSlice value) {
+        Member member = tree.memberOf(key);
+        @Nullable Object[] row = new Object[tree.root().columns().size()];
+        copyBack(member, writerOf(member).decode(key, value), row);
+        return row;
+    }
+
+    @Override
+    public List<Arbiter> arbiters(
+            PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row) {
+        Member member = tree.memberOf(key);
+        List<IndexDescriptor> indexes =
+                conflict.inferred()
+                        ? conflict.arbiters().stream()
+                                .map(index ->
+                                        Check.present(
+                                                member.indexes().get(index.oid()),
+                                                "an arbiter is complete"))
+                                .toList()
+                        : member.table().validIndexes().stream()
+                                .filter(index -> index.unique() && !index.columnIds().isEmpty())
+                                .toList();
+        return writerOf(member).arbiters(indexes, key, indexed(member, row));
+    }
+
+    private Member counted(ByteSlice key) {
+        Member member = tree.memberOf(key);
+        frame.run().countMemberRow(member.table().oid());
+        return member;
+    }
+
+    private static @Nullable Object[] stored(Member member, @Nullable Object[] row) {
+        @Nullable Object[] stored = new Object[member.slots().size()];
+        for (int i = 0; i < stored.length; i++) {
+            int slot = member.slots().get(i);
+            stored[i] = slot < 0 ? null : row[slot];
+        }
+        return stored;
+    }
+
+    /// The member's row with its hidden columns.
+    private @Nullable Object[] indexed(Member member, @Nullable Object[] row) {
+        @Nullable Object[] stored = stored(member, row);
+        writerOf(member).compute(stored, true);
+        return stored;
+    }
+
+    private static void copyBack(Member member, @Nullable Object[] stored, @Nullable Object[] row) {
+        for (int i = 0; i < stored.length; i++) {
+            int slot = member.slots().get(i);
+            if (slot >= 0) {
+                row[slot] = stored[i];
+            }
+        }
+    }
+
+    private RowWriter writerOf(Member member) {
+        return writers.computeIfAbsent(member.number(), _ -> new RowWriter(tableOf(member), frame));
+    }
+
+    /// The plan has the partitions for the values that its keys had before it ran. A setting may have changed them since.
+    private PlanNode.ChangedTable tableOf(Member member) {
+        PlanNode.ChangedTable table = members.tables().get(member.number());
+        if (table == null) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the partition key of a row changed while the statement ran")
+                    .withHint("Do not change the time zone or date style inside the statement.");
+        }
+        return table;
+    }
+
+    private QuorateException noPartition(TableTree.Branch branch, @Nullable Object[] row) {
+        TableDescriptor table = branch.table();
+        SessionFormat format = frame.context().call().format();
+        Schema schema =
+                Check.present(frame.context().system(), "rows are written on the gateway").schema();
+        List<String> names = new ArrayList<>();
+        List<String> values = new ArrayList<>();
+        for (int key : branch.keys()) {
+            SqlType type = tree.keys().get(key).type();
+            Object value = frame.evaluate(members.keys().get(key), row);
+            ColumnDescriptor computed =
+                    new ColumnDescriptor(
+                                    0, "", type, false, null, ColumnDescriptor.Identity.NONE, null)
+                            .generated(
+                                    ColumnDescriptor.Generation.HIDDEN,
+                                    table.inheritance().keys().get(names.size()));
+            names.add(Deparser.label(computed, table, schema, List.of(Schema.PUBLIC), format));
+            values.add(value == null ? "null" : TypeText.encode(type, value, format));
+        }
+        return new QuorateException(
+                        ErrorCode.CHECK_VIOLATION,
+                        "no partition of relation \"" + table.name() + "\" found for row")
+                .withDetail(
+                        "Partition key of the failing row contains (%s) = (%s)."
+                                .formatted(String.join(", ", names), String.join(", ", values)))
+                .withObject(new ErrorObject(table.schema(), table.name(), null, null, null));
+    }
+}

@@ -1,0 +1,243 @@
+package io.quorate.sql.optimize.range;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.algebra.TableTree.Branch;
+import io.quorate.sql.catalog.ColumnOrder;
+import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.partition.PartitionMap;
+import io.quorate.sql.partition.PartitionMap.End;
+import io.quorate.sql.row.KeyBracket;
+import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the partitions that may hold rows for which some conditions are true. Immutable.
+public final class PartitionFilter {
+    /// How many combinations of the values of several columns are hashed.
+    private static final int COMBINATIONS_MAX = 1_024;
+
+    private final TableTree tree;
+
+    /// By the positions of a branch's key among the tree's.
+    private final Map<List<Integer>, List<Term>> terms = new HashMap<>();
+
+    /// What a statement uses of a tree.
+    ///
+    /// @param branches the oids of the partitioned tables where a new partition would change the choice
+    public record Choice(BitSet members, Set<Long> branches) {
+        public static Choice none() {
+            return new Choice(new BitSet(), new TreeSet<>());
+        }
+
+        public static Choice all(TableTree tree) {
+            return new Choice(
+                    tree.allMembers(),
+                    tree.branches().stream()
+                            .map(TableDescriptor::oid)
+                            .collect(Collectors.toCollection(TreeSet::new)));
+        }
+    }
+
+    /// @param conjuncts over a row of the tree's root
+    public PartitionFilter(TableTree tree, List<Expr> conjuncts) {
+        this.tree = tree;
+        addTerms(tree.top(), new Expr.And(conjuncts));
+    }
+
+    private void addTerms(TableTree.Node node, Expr condition) {
+        if (node instanceof Branch branch) {
+            terms.computeIfAbsent(
+                    branch.keys(),
+                    keys ->
+                            new KeyPredicates(
+                                            keys.stream()
+                                                    .map(key ->
+                                                            new KeyColumn(
+                                                                    tree.keys().get(key),
+                                                                    false,
+                                                                    ColumnOrder.ASCENDING))
+                                                    .toList(),
+                                            KnownValues::isKnowable)
+                                    .terms(condition));
+            branch.partitions().forEach(partition -> addTerms(partition, condition));
+        }
+    }
+
+    public Choice choose(KnownValues known) {
+        Choice choice = Choice.none();
+        choose(tree.top(), known, choice);
+        return choice;
+    }
+
+    private void choose(TableTree.Node node, KnownValues known, Choice choice) {
+        switch (node) {
+            case TableTree.Member member -> choice.members().set(member.number());
+            case Branch branch -> {
+                choice.branches().add(branch.table().oid());
+                PartitionMap map = branch.map();
+                BitSet slots = new BitSet();
+                for (Term term : Check.present(terms.get(branch.keys()), "every key has terms")) {
+                    Cancellation.step();
+                    // IS NULL also holds for a record of NULLs.
+                    boolean hasRecord =
+                            map.types().stream().anyMatch(type -> type.kind() == TypeKind.RECORD);
+                    slots.or(
+                            hasRecord
+                                    ? map.allSlots()
+                                    : map.strategy() == Partitioning.Strategy.HASH
+                                            ? hashed(term, map, known)
+                                            : ordered(term, map, known));
+                }
+                BitSet partitions = map.partitionsOf(slots);
+                for (int i = partitions.nextSetBit(0); i >= 0; i = partitions.nextSetBit(i + 1)) {
+                    choose(branch.partitions().get(i), known, choice);
+                }
+            }
+        }
+    }
+
+    /// A column narrows the slots if all before it have one value.
+    private static BitSet ordered(Term term, PartitionMap map, KnownValues known) {
+        BitSet slots = map.allSlots();
+        List<Object> prefix = new ArrayList<>();
+        for (int column = 0; column == prefix.size() && column < map.types().size(); column++) {
+            SqlType type = map.types().get(column);
+            Object only = null;
+            for (Atom atom : term.atoms()) {
+                if (atom.column() != column) {
+                    continue;
+                }
+                BitSet allowed = new BitSet();
+                List<@Nullable Object> values =
+                        atom.comparison().isDiscrete() ? values(atom, type, known) : null;
+                if (values != null) {
+                    for (Object value : values) {
+                        if (value == null) {
+                            map.addNull(allowed);
+                        } else {
+                            map.addRange(
+                                    prefix, new End(value, true), new End(value, true), allowed);
+                        }
+                    }
+                    only = values.size() == 1 ? values.getFirst() : only;
+                    slots.and(allowed);
+                } else if (!atom.comparison().isDiscrete()
+                        && addRange(atom, prefix, map, known, allowed)) {
+                    slots.and(allowed);
+                }
+            }
+            if (only != null) {
+                prefix.add(only);
+            }
+        }
+        return slots;
+    }
+
+    /// False if the operand is unknown.
+    private static boolean addRange(
+            Atom atom, List<Object> prefix, PartitionMap map, KnownValues known, BitSet slots) {
+        KeyComparison comparison = atom.comparison();
+        if (comparison == KeyComparison.NOT_NULL) {
+            map.addRange(prefix, null, null, slots);
+            return true;
+        }
+        Expr.Constant operand = known.of(atom.operands().getFirst());
+        if (operand == null || operand.value() == null) {
+            return operand != null;
+        }
+        KeyBracket bracket =
+                known.bracket(map.types().get(atom.column()), atom.type(), operand.value());
+        boolean lower = comparison == KeyComparison.GREATER || comparison == KeyComparison.AT_LEAST;
+        boolean inclusive =
+                comparison == KeyComparison.AT_MOST || comparison == KeyComparison.AT_LEAST;
+        Object value =
+                bracket == null ? null : lower == inclusive ? bracket.ceiling() : bracket.floor();
+        if (value == null) {
+            return false;
+        }
+        map.addRange(
+                prefix,
+                lower ? new End(value, inclusive) : null,
+                lower ? null : new End(value, inclusive),
+                slots);
+        return true;
+    }
+
+    /// Hashing needs the values of all columns.
+    private static BitSet hashed(Term term, PartitionMap map, KnownValues known) {
+        List<@Nullable Object[]> keys = List.<@Nullable Object[]>of(new Object[map.types().size()]);
+        for (int column = 0; column < map.types().size(); column++) {
+            List<@Nullable Object> values = null;
+            for (Atom atom : term.atoms()) {
+                if (values == null && atom.column() == column && atom.comparison().isDiscrete()) {
+                    values = values(atom, map.types().get(column), known);
+                }
+            }
+            if (values == null
+                    || (column > 0 && (long) keys.size() * values.size() > COMBINATIONS_MAX)) {
+                return map.allSlots();
+            }
+            List<@Nullable Object[]> longer = new ArrayList<>();
+            for (@Nullable Object[] key : keys) {
+                for (Object value : values) {
+                    longer.add(key.clone());
+                    longer.getLast()[column] = value;
+                }
+            }
+            keys = longer;
+        }
+        BitSet slots = new BitSet();
+        keys.stream()
+                .mapToInt(map::slotOf)
+                .filter(slot -> slot != PartitionMap.NONE)
+                .forEach(slots::set);
+        return slots;
+    }
+
+    /// The values of the column that a discrete atom allows, with null for IS NULL; null if they are unknown.
+    private static @Nullable List<@Nullable Object> values(
+            Atom atom, SqlType column, KnownValues known) {
+        List<@Nullable Object> values = new ArrayList<>(1);
+        if (atom.comparison() == KeyComparison.IS_NULL) {
+            values.add(null);
+        }
+        for (Expr operand : atom.operands()) {
+            Expr.Constant constant = known.of(operand);
+            if (constant == null) {
+                return null;
+            }
+            SqlArray array =
+                    atom.comparison() == KeyComparison.ELEMENT
+                                    && constant.value() instanceof SqlArray all
+                            ? all
+                            : null;
+            for (int i = 0; i < (array == null ? 1 : array.size()); i++) {
+                Cancellation.step();
+                Object value = array == null ? constant.value() : array.get(i);
+                KeyBracket bracket =
+                        value == null ? null : known.bracket(column, atom.type(), value);
+                if (value != null && bracket == null) {
+                    return null;
+                }
+                if (bracket != null && bracket.equal() != null) {
+                    values.add(bracket.equal());
+                }
+            }
+        }
+        return values;
+    }
+}
