@@ -282,6 +282,11 @@ public final class StatementPrivileges {
             case ObjectStatement.AlterObject alter ->
                     requireOwner(alter.kind(), alter.name())
                             .forEach(object -> alter(object, alter.action()));
+            case ObjectStatement.CreateTrigger _, ObjectStatement.RenameTrigger _ -> {
+                // They check as they go, as DROP and COMMENT ON do for a trigger.
+            }
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.TRIGGER -> {}
+            case ObjectStatement.CommentOn comment when comment.kind() == ObjectKind.TRIGGER -> {}
             case ObjectStatement.CommentOn comment -> requireOwner(comment.kind(), comment.name());
             case ObjectStatement.Drop drop ->
                     drop.names().forEach(name -> objects(drop.kind(), name).forEach(this::drop));

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.ExpressionBinder;
@@ -140,6 +141,27 @@ public final class DefinitionBinder {
                         expression,
                         (binding, tree) ->
                                 new TableExpressions(binding).ofIndex(tree, isPredicate, table));
+    }
+
+    /// The WHEN of a trigger.
+    public String triggerCondition(Expression condition, TableDescriptor table) {
+        return store(
+                TriggerConditions.withFields(condition),
+                (binding, tree) -> TriggerConditions.bind(binding, tree, table));
+    }
+
+    /// A stored WHEN, over a row of the old and the new row.
+    public Expr bindTriggerCondition(String stored, TableDescriptor table) {
+        return TriggerConditions.bind(binding(null), Parser.parseExpression(stored), table);
+    }
+
+    /// A stored WHEN as users see it.
+    public Expression deparseTriggerCondition(String stored, TableDescriptor table) {
+        Expression condition = Parser.parseExpression(stored);
+        Resolution resolution = new Resolution();
+        TriggerConditions.bind(binding(resolution), condition, table);
+        return (Expression)
+                TriggerConditions.withColumns(deparser(resolution).expression(condition, null));
     }
 
     public String domainCheck(Expression condition, SqlType type) {

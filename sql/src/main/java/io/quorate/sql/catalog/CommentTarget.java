@@ -23,6 +23,9 @@ public record CommentTarget(long classOid, long objectOid, int subId)
     /// `pg_proc`.
     public static final long ROUTINE = 1255;
 
+    /// `pg_trigger`.
+    public static final long TRIGGER = 2620;
+
     /// `pg_extension`.
     public static final long EXTENSION = 3079;
 

@@ -69,6 +69,12 @@ final class Mentions {
             add(column.defaultSql());
         }
         table.checks().forEach(check -> add(check.expressionSql()));
+        for (TriggerDescriptor trigger : table.triggers()) {
+            add(trigger.functionOid());
+            add(trigger.expressionSql());
+            // It may depend on columns.
+            add(table.oid());
+        }
         table.foreignKeys().forEach(key -> add(key.referencedTable()));
         table.inheritance().keys().forEach(this::add);
         if (table.partitioning() != null) {

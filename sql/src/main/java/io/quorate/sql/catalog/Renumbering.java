@@ -25,6 +25,7 @@ public final class Renumbering {
                     "oid",
                     "arrayOid",
                     "typeOid",
+                    "functionOid",
                     "transitionFunction",
                     "finalFunction",
                     "combineFunction",

@@ -120,6 +120,7 @@ public record SchemaIndex(
         if (descriptor instanceof TableDescriptor table) {
             table.indexes().forEach(index -> oids.add(index.oid()));
             table.checks().forEach(check -> oids.add(check.oid()));
+            table.triggers().forEach(trigger -> oids.add(trigger.oid()));
             table.foreignKeys().forEach(key -> oids.add(key.oid()));
             TablePart.of(table).forEach(part -> oids.add(part.oid()));
         } else if (descriptor instanceof TypeDescriptor type) {

@@ -47,6 +47,7 @@ public record SchemaObjects(
                     CommentTarget.RELATION,
                     CommentTarget.ROUTINE,
                     CommentTarget.CONSTRAINT,
+                    CommentTarget.TRIGGER,
                     CommentTarget.NAMESPACE);
 
     public static SchemaObjects of(
@@ -379,6 +380,9 @@ public record SchemaObjects(
         }
         if (target.classOid() == CommentTarget.NAMESPACE) {
             return oid == Schema.PUBLIC_OID || namespaces.containsKey(oid);
+        }
+        if (target.classOid() == CommentTarget.TRIGGER) {
+            return ownersOf(oid).stream().anyMatch(TableDescriptor.class::isInstance);
         }
         TableDescriptor table = tables.get(oid);
         if (target.subId() > 0) {

@@ -1,9 +1,11 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param primary the index that holds the rows
 /// @param secondary further indexes, also those being built or dropped
 /// @param foreignKeys what its rows refer to
+/// @param triggers by name, the order in which they fire
 /// @param blockedIn the schema version in which a running change blocked writes; 0 if they are allowed
 /// @param query of a materialised view; null for every other table
 /// @param partitioning null unless its partitions share its storage
@@ -33,6 +36,7 @@ public record TableDescriptor(
         List<IndexDescriptor> secondary,
         List<CheckDescriptor> checks,
         List<ForeignKeyDescriptor> foreignKeys,
+        List<TriggerDescriptor> triggers,
         int nextColumnId,
         long blockedIn,
         @Nullable MaterializedQuery query,
@@ -50,6 +54,7 @@ public record TableDescriptor(
         secondary = List.copyOf(secondary);
         checks = List.copyOf(checks);
         foreignKeys = List.copyOf(foreignKeys);
+        triggers = List.copyOf(triggers);
         Check.that(
                 primary.primary() && primary.unique(), "the primary index is primary and unique");
     }
@@ -76,6 +81,7 @@ public record TableDescriptor(
     /// Whether a new row is judged at once, without a look at other rows than those with its keys.
     public boolean isCheckedByItself() {
         return foreignKeys.isEmpty()
+                && triggers.isEmpty()
                 && indexes().stream().noneMatch(index -> index.deferral().isDeferrable());
     }
 
@@ -207,6 +213,27 @@ public record TableDescriptor(
 
     public TableDescriptor withInheritance(Inheritance newInheritance) {
         return change().inheritance(newInheritance).build();
+    }
+
+    public @Nullable TriggerDescriptor trigger(String triggerName) {
+        return triggers.stream()
+                .filter(each -> each.name().equals(triggerName))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// With `trigger` in place of the one that has its oid, if any.
+    public TableDescriptor withTrigger(TriggerDescriptor trigger) {
+        List<TriggerDescriptor> all = new ArrayList<>(withoutTrigger(trigger.oid()).triggers);
+        all.add(trigger);
+        all.sort(Comparator.comparing(each -> ByteSlice.utf8(each.name())));
+        return change().triggers(all).build();
+    }
+
+    public TableDescriptor withoutTrigger(long triggerOid) {
+        return change().triggers(
+                        triggers.stream().filter(each -> each.oid() != triggerOid).toList())
+                .build();
     }
 
     public TableDescriptor withName(String newName) {

@@ -27,6 +27,7 @@ public final class TableDraft {
                         List.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         0,
                         0,
                         null,
@@ -101,6 +102,11 @@ public final class TableDraft {
 
     public TableDraft statistics(@Nullable TableStatistics newStatistics) {
         table.set(TableDescriptor::statistics).to(newStatistics);
+        return this;
+    }
+
+    public TableDraft triggers(List<TriggerDescriptor> newTriggers) {
+        table.set(TableDescriptor::triggers).to(newTriggers);
         return this;
     }
 

@@ -20,6 +20,7 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -53,6 +54,9 @@ final class Comments {
                             0);
             case COLUMN -> column(name, schema, session);
             case CONSTRAINT -> constraint(name, schema, session);
+            case TRIGGER ->
+                    new CommentTarget(
+                            CommentTarget.TRIGGER, new TriggerChanges(session).oidOf(name), 0);
             case SCHEMA -> namespace(name, schema);
             case TYPE, DOMAIN ->
                     new CommentTarget(

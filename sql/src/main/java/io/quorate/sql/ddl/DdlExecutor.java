@@ -642,6 +642,7 @@ public final class DdlExecutor {
         targets.values().forEach(target -> session.refusePending(target, "TRUNCATE TABLE"));
         SchemaTransaction changes = session.changes();
         changes.takeOverToDiscard(targets.values());
+        targets.values().forEach(target -> session.fireTruncate(target, true));
         for (TableDescriptor target : targets.values()) {
             TableDescriptor table = changes.known().table(target.oid());
             if (table != null) {
@@ -651,6 +652,7 @@ public final class DdlExecutor {
                 }
             }
         }
+        targets.values().forEach(target -> session.fireTruncate(target, false));
     }
 
     private static void refuseOnly(TableExpression.TableReference reference, boolean partitioned) {

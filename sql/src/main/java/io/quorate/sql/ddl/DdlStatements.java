@@ -19,6 +19,7 @@ import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.table.SequenceChanges;
+import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectKind;
@@ -126,6 +127,18 @@ public final class DdlStatements {
     private String carryOut(
             ObjectStatement statement, DdlStatementSession session, Runnable adopt) {
         return switch (statement) {
+            case ObjectStatement.CreateTrigger create -> {
+                new TriggerChanges(session).create(create);
+                yield "CREATE TRIGGER";
+            }
+            case ObjectStatement.RenameTrigger rename -> {
+                new TriggerChanges(session).rename(rename);
+                yield "ALTER TRIGGER";
+            }
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.TRIGGER -> {
+                new TriggerChanges(session).drop(drop);
+                yield "DROP TRIGGER";
+            }
             case ObjectStatement.Drop drop -> {
                 ddl.drop(drop, session);
                 yield "DROP " + drop.kind().sql();

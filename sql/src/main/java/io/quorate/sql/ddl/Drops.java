@@ -84,7 +84,6 @@ final class Drops {
                         case SCHEMA -> findNamespace(name.last());
                         case TYPE, DOMAIN -> findType(name);
                         case EXTENSION -> findExtension(name.last());
-                        case TRIGGER -> false;
                         default ->
                                 throw DdlErrors.unsupported(
                                         "DROP " + statement.kind().sql(), statement.position());

@@ -81,6 +81,11 @@ public final class CompiledPlan {
         return pointScan != null;
     }
 
+    /// Whether a function that it calls may write.
+    public boolean callsVolatileRoutine() {
+        return evaluators.callsVolatileRoutine();
+    }
+
     public Forwardability forwardability() {
         return forwardability;
     }

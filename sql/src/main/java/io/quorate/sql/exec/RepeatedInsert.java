@@ -3,8 +3,10 @@ package io.quorate.sql.exec;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.dml.ChangeOperator;
 import io.quorate.sql.exec.dml.ConstraintChecker;
 import io.quorate.sql.exec.dml.LoadingInsert;
+import io.quorate.sql.exec.dml.Triggers;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Frame;
@@ -21,11 +23,12 @@ public final class RepeatedInsert {
         this.plan = plan;
     }
 
-    /// Inserts the row that the context's parameters make.
-    public void row(ExecutionContext context) {
+    /// Inserts the row that the context's parameters make. False if a trigger skipped it.
+    public boolean row(ExecutionContext context) {
         Operator insert = frame(context).operator(plan.physical().root());
         insert.open();
         insert.close();
+        return ((ChangeOperator) insert).affectedRows() > 0;
     }
 
     /// As [#row], into a bulk load.
@@ -50,6 +53,7 @@ public final class RepeatedInsert {
 
     /// Runs the remaining checks.
     public void finish(ExecutionContext context) {
+        Triggers.beginInsert((PlanNode.Insert) plan.physical().root(), frame(context));
         ConstraintChecker.checkStatement(frame(context));
     }
 

@@ -53,6 +53,7 @@ final class AlterStatements {
                             : grammar.roles.alter(position);
             case "function", "procedure", "routine", "aggregate" ->
                     grammar.routines.alter(position);
+            case "trigger" -> grammar.triggers.alter(position);
             case "node" -> node(position);
             case "system" -> unsupported(position);
             default -> otherObject(position);
@@ -89,8 +90,7 @@ final class AlterStatements {
                 "statistics",
                 "subscription",
                 "tablespace",
-                "text",
-                "trigger")) {
+                "text")) {
             throw tokens.syntaxError();
         }
         return unsupported(position);

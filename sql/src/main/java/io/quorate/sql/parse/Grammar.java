@@ -20,6 +20,7 @@ final class Grammar {
     final ObjectStatements objects;
     final RoleStatements roles;
     final RoutineStatements routines;
+    final TriggerStatements triggers;
     final SessionStatements session;
     final UtilityStatements utilities;
     final Statements statements;
@@ -46,6 +47,7 @@ final class Grammar {
         objects = new ObjectStatements(this);
         roles = new RoleStatements(this);
         routines = new RoutineStatements(this);
+        triggers = new TriggerStatements(this);
         session = new SessionStatements(this);
         utilities = new UtilityStatements(this);
         statements = new Statements(this);

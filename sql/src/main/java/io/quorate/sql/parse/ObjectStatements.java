@@ -45,7 +45,6 @@ final class ObjectStatements {
                     "tablespace",
                     "text",
                     "transform",
-                    "trigger",
                     "trusted");
 
     private final Grammar grammar;
@@ -62,6 +61,9 @@ final class ObjectStatements {
     Statement create(int position) {
         if (tokens.atAny("function", "procedure", "aggregate")) {
             return grammar.routines.create(false, position);
+        }
+        if (tokens.at("trigger")) {
+            return grammar.triggers.create(false, position);
         }
         if (tokens.at("schema")) {
             return createSchema(position);
@@ -86,6 +88,9 @@ final class ObjectStatements {
 
     /// What follows CREATE OR REPLACE.
     Statement createOrReplace(int position) {
+        if (tokens.at("trigger")) {
+            return grammar.triggers.create(true, position);
+        }
         if (tokens.at("view") || tokens.at("recursive", "view")) {
             return createView(true, Persistence.PERMANENT, position);
         }
@@ -218,7 +223,9 @@ final class ObjectStatements {
             }
         }
         tokens.next();
-        return grammar.statements.unsupported("create " + word.text(), position);
+        return grammar.statements.unsupported(
+                word.is("constraint") ? "create constraint trigger" : "create " + word.text(),
+                position);
     }
 
     private CheckOption checkOption() {

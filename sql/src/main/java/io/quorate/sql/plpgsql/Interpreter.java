@@ -14,7 +14,6 @@ import io.quorate.sql.plpgsql.syntax.Names;
 import io.quorate.sql.plpgsql.syntax.Slot;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the commands of one call. Each method returns null if control goes on to the next command, and otherwise the
@@ -28,11 +27,10 @@ final class Interpreter {
     private final Queries queries;
     private final Reports reports;
 
-    /// @param set null unless the function returns one
-    Interpreter(Activation activation, @Nullable Consumer<@Nullable Object> set) {
+    Interpreter(Activation activation, Results results) {
         this.activation = activation;
         runner = activation.runner();
-        results = new Results(activation, set);
+        this.results = results;
         queries = new Queries(activation);
         reports = new Reports(activation);
     }

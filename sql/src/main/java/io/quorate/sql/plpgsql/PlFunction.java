@@ -8,6 +8,7 @@ import io.quorate.sql.nested.BodyExpression;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.plpgsql.syntax.Fragment;
 import io.quorate.sql.plpgsql.syntax.Header;
@@ -43,6 +44,9 @@ public final class PlFunction {
     private final Conversion[] conversions;
 
     private final Conversion resultConversion = new Conversion();
+
+    /// For the table as it was at the last call.
+    private @Nullable TriggerVariables triggerVariables;
 
     /// Throws if the source has a syntax error.
     ///
@@ -104,7 +108,22 @@ public final class PlFunction {
             for (int i = 0; i < parameters.size(); i++) {
                 activation.bind(i, parameters.get(i).isInput() ? arguments[given++] : null);
             }
-            return new Interpreter(activation, set).run();
+            return new Interpreter(activation, new Results(activation, header().result(), set))
+                    .run();
+        }
+    }
+
+    /// As [#call], for a trigger function.
+    @Nullable Object fire(BodyRunner runner, TriggerCall call) {
+        TriggerVariables variables = triggerVariables;
+        if (variables == null || !variables.isFor(call.table())) {
+            variables = new TriggerVariables(program, call.table());
+            triggerVariables = variables;
+        }
+        try (Activation activation = new Activation(this, runner)) {
+            variables.set(activation, call);
+            return new Interpreter(activation, new Results(activation, variables.rowType(), null))
+                    .run();
         }
     }
 

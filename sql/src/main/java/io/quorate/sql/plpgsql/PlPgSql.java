@@ -2,15 +2,21 @@ package io.quorate.sql.plpgsql;
 
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.plpgsql.syntax.Header;
 import io.quorate.sql.routine.Language;
 import io.quorate.sql.routine.TypedRoutine;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// `LANGUAGE plpgsql`.
 public final class PlPgSql implements Language {
+    /// A trigger function has plans of its own for each table, whose rows they read.
+    private record OnTable(TypedRoutine routine, long table) {}
+
     @Override
     public void validate(TypedRoutine routine, BodyRunner runner) {
         compile(routine, runner).checkTypes(runner);
@@ -29,6 +35,16 @@ public final class PlPgSql implements Language {
             BodyRunner runner,
             Consumer<@Nullable Object> results) {
         cached(routine, runner).call(runner, arguments, results);
+    }
+
+    /// Calls a trigger function, and returns its row or null.
+    public static @Nullable Object fire(TypedRoutine routine, TriggerCall call, BodyRunner runner) {
+        return runner.cached(
+                        new OnTable(routine, call.table().oid()),
+                        PlFunction.class,
+                        sourceOf(routine).length(),
+                        () -> compile(routine, runner))
+                .fire(runner, call);
     }
 
     private static PlFunction cached(TypedRoutine routine, BodyRunner runner) {
@@ -61,7 +77,9 @@ public final class PlPgSql implements Language {
                         kind,
                         descriptor.name(),
                         parameters,
-                        routine.result(),
+                        kind == Header.Kind.TRIGGER
+                                ? BodyType.of(SqlType.RECORD)
+                                : routine.result(),
                         descriptor.returnsSet()),
                 routine.signature(),
                 sourceOf(routine),

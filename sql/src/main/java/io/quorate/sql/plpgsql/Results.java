@@ -25,11 +25,12 @@ final class Results {
     private @Nullable Object value;
     private BodyType valueType;
 
-    Results(Activation activation, @Nullable Consumer<@Nullable Object> set) {
+    /// @param set null unless the function returns one
+    Results(Activation activation, BodyType type, @Nullable Consumer<@Nullable Object> set) {
         this.activation = activation;
         this.set = set;
         header = activation.function().header();
-        type = header.result();
+        this.type = type;
         valueType = type;
     }
 

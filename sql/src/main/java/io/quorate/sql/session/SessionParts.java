@@ -14,6 +14,7 @@ import io.quorate.sql.session.prepared.NamedStatements;
 import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.routine.SessionRoutines;
+import io.quorate.sql.session.routine.SessionTriggers;
 import io.quorate.sql.session.runner.CatalogCalls;
 import io.quorate.sql.session.runner.SessionFunctions;
 import io.quorate.sql.session.runner.SessionSequences;
@@ -99,6 +100,7 @@ final class SessionParts implements AutoCloseable {
                                 services.env().clock(),
                                 session,
                                 memory));
+        SessionRoutines routines = new SessionRoutines(session);
         functions =
                 new SessionFunctions(
                         services.env(),
@@ -109,7 +111,8 @@ final class SessionParts implements AutoCloseable {
                         services.locks(),
                         systemViews(services, session, named, cursors),
                         this::bodies,
-                        new SessionRoutines(session));
+                        routines,
+                        new SessionTriggers(session, routines, services.binder()));
         runner =
                 new StatementRunner(
                         functions, workspaces, services.statistics(), services.stages());

@@ -5,7 +5,9 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
@@ -59,6 +61,14 @@ public final class Dependencies {
         Dependencies found = new Dependencies(schema);
         Trees.walk(Parser.parseStatement(statement), found::visit);
         return found.targets;
+    }
+
+    /// Its function, the columns of `UPDATE OF`, and what its condition uses.
+    public static Set<Target> of(TriggerDescriptor trigger, TableDescriptor table, Schema schema) {
+        Set<Target> targets = new LinkedHashSet<>(of(trigger.expressionSql(), schema));
+        targets.add(new Target(trigger.functionOid(), 0));
+        trigger.columnIds().forEach(column -> targets.add(new Target(table.oid(), column)));
+        return targets;
     }
 
     /// Names in a body that is a string are no dependencies.

@@ -18,6 +18,7 @@ import io.quorate.sql.system.pgcatalog.Descriptions;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
 import io.quorate.sql.system.pgcatalog.PartitionFamily;
 import io.quorate.sql.system.pgcatalog.RoutineText;
+import io.quorate.sql.system.pgcatalog.TriggerFamily;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -83,6 +84,8 @@ record Answers(CatalogNames names, Definitions definitions) {
                     PartitionFamily.constraint(definitions, oid(arguments));
             case "pg_get_ruledef", "pg_get_ruledef_ext" ->
                     definitions.rule(oid(arguments), isPretty(arguments));
+            case "pg_get_triggerdef", "pg_get_triggerdef_ext" ->
+                    TriggerFamily.definition(definitions, oid(arguments), isPretty(arguments));
             case "pg_get_partkeydef" -> PartitionFamily.keys(definitions, oid(arguments));
             case "pg_partition_ancestors" ->
                     PartitionFamily.ancestors(names.schema(), oid(arguments)).iterator();
@@ -115,9 +118,7 @@ record Answers(CatalogNames names, Definitions definitions) {
     /// answer is null, as PostgreSQL's for an object that does not exist.
     private static @Nullable Object absent(String function) {
         return switch (function) {
-            case "pg_get_triggerdef",
-                    "pg_get_triggerdef_ext",
-                    "pg_get_functiondef",
+            case "pg_get_functiondef",
                     "pg_get_function_sqlbody",
                     "pg_get_statisticsobjdef_columns",
                     "pg_conversion_is_visible",

@@ -26,6 +26,7 @@ import io.quorate.sql.system.pgcatalog.RoutineFamily;
 import io.quorate.sql.system.pgcatalog.RoutineNames;
 import io.quorate.sql.system.pgcatalog.SequenceFamily;
 import io.quorate.sql.system.pgcatalog.TimeZoneFamily;
+import io.quorate.sql.system.pgcatalog.TriggerFamily;
 import io.quorate.sql.system.pgcatalog.TypeFamily;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Shape;
@@ -94,6 +95,8 @@ public final class SystemCatalog {
         new ClusterFamily().register(contents);
         LockFamily.register(contents);
         SequenceFamily.register(contents);
+        TriggerFamily.register(
+                contents, (schema, path) -> definitions(schema, path, SessionFormat.DEFAULT));
         DependFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);

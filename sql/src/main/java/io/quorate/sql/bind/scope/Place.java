@@ -23,6 +23,7 @@ public record Place(String name, boolean aggregates, boolean sets, boolean windo
     public static final Place RETURNING = new Place("RETURNING", false, false, false);
     public static final Place DEFAULT = new Place("DEFAULT expressions", false, false, false);
     public static final Place CHECK = new Place("check constraints", false, false, false);
+    public static final Place TRIGGER = new Place("trigger WHEN conditions", false, false, false);
     public static final Place GENERATED =
             new Place("column generation expressions", false, false, false);
     public static final Place INDEX_PREDICATE = new Place("index predicates", false, false, false);
@@ -48,6 +49,7 @@ public record Place(String name, boolean aggregates, boolean sets, boolean windo
     public boolean isDefinition() {
         return this == DEFAULT
                 || this == CHECK
+                || this == TRIGGER
                 || this == GENERATED
                 || this == INDEX
                 || this == INDEX_PREDICATE

@@ -20,6 +20,7 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.CheckOption;
@@ -40,6 +41,9 @@ public final class DescriptorCodec {
 
     /// Of a table with an [Inheritance]. All else is written in [#VERSION], which cluster version 2 reads.
     private static final int WITH_INHERITANCE = 15;
+
+    /// Of a table with triggers. It has an inheritance too, if only an empty one.
+    private static final int WITH_TRIGGERS = 16;
 
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
@@ -116,8 +120,9 @@ public final class DescriptorCodec {
 
     public static ByteSlice write(TableDescriptor table) {
         ByteWriter out = new ByteWriter(256);
-        boolean inherits = !table.inheritance().equals(Inheritance.NONE);
-        out.putByte(inherits ? WITH_INHERITANCE : VERSION);
+        boolean hasTriggers = !table.triggers().isEmpty();
+        boolean inherits = hasTriggers || !table.inheritance().equals(Inheritance.NONE);
+        out.putByte(hasTriggers ? WITH_TRIGGERS : inherits ? WITH_INHERITANCE : VERSION);
         out.putVarLong(table.oid());
         out.putString(table.schema());
         out.putString(table.name());
@@ -130,6 +135,9 @@ public final class DescriptorCodec {
         out.putVarInt(table.nextColumnId());
         out.putVarLong(table.blockedIn());
         writeList(table.foreignKeys(), out, DescriptorCodec::writeForeignKey);
+        if (hasTriggers) {
+            TriggerCodec.write(table.triggers(), out);
+        }
         MaterializedQuery query = table.query();
         out.putBoolean(query != null);
         if (query != null) {
@@ -173,6 +181,8 @@ public final class DescriptorCodec {
                 version >= FOREIGN_KEYS_SINCE
                         ? readList(in, each -> readForeignKey(each, version))
                         : List.of();
+        List<TriggerDescriptor> triggers =
+                version >= WITH_TRIGGERS ? TriggerCodec.read(in) : List.of();
         MaterializedQuery query =
                 version >= QUERIES_SINCE && in.getBoolean()
                         ? new MaterializedQuery(StoredQueryCodec.read(in, version), in.getBoolean())
@@ -193,6 +203,7 @@ public final class DescriptorCodec {
                 secondary,
                 checks,
                 foreignKeys,
+                triggers,
                 nextColumnId,
                 blockedIn,
                 query,
@@ -331,12 +342,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_INHERITANCE) {
+        if (version < 1 || version > WITH_TRIGGERS) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_INHERITANCE);
+                            + WITH_TRIGGERS);
         }
         return version;
     }

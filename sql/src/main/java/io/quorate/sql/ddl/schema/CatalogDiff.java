@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
@@ -303,6 +304,10 @@ final class CatalogDiff {
                 .filter(index -> !index.columnIds().isEmpty())
                 .forEach(index -> add(traits, index.oid(), table.schema(), index.name()));
         table.checks().forEach(check -> add(traits, check));
+        for (TriggerDescriptor trigger : table.triggers()) {
+            traits.oids().add(trigger.oid());
+            traits.targets().addAll(Dependencies.of(trigger, table, after.schema(scope)));
+        }
         table.foreignKeys()
                 .forEach(key -> {
                     traits.oids().add(key.oid());

@@ -32,6 +32,9 @@ public interface DdlSession {
     /// The schema changes of the session's transaction.
     SchemaTransaction changes();
 
+    /// Fires a table's TRUNCATE triggers.
+    void fireTruncate(TableDescriptor table, boolean isBefore);
+
     /// The schemas that `search_path` names, those that exist.
     List<String> searchPath();
 

@@ -134,6 +134,9 @@ final class AttachRules {
                                                     && StoredExpressions.namesColumn(
                                                             key, column.name())));
         }
+        if (!table.triggers().isEmpty()) {
+            throw wouldLose("the triggers", table, "Drop them first.");
+        }
         refuseConstraints();
         refuseUsers();
         List<RightsDescriptor.Grant> grants = Acls.explicit(schema, table.oid());

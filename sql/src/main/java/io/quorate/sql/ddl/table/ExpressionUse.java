@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -12,6 +13,7 @@ import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.stored.Dependencies;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -58,6 +60,18 @@ public record ExpressionUse(
                         check.expressionSql(),
                         List.of(),
                         () -> change(table, now -> now.withChecks(without(now.checks(), check))));
+            }
+            for (TriggerDescriptor trigger :
+                    table.triggers().stream()
+                            .sorted(Comparator.comparingLong(TriggerDescriptor::oid))
+                            .toList()) {
+                found.add(
+                        new ExpressionUse(
+                                table.oid(),
+                                "trigger " + trigger.name() + " on " + owner,
+                                Set.of(),
+                                Dependencies.of(trigger, table, schema),
+                                () -> change(table, now -> now.withoutTrigger(trigger.oid()))));
             }
             for (IndexDescriptor index : table.secondary()) {
                 for (ColumnDescriptor column : table.columns()) {

@@ -22,6 +22,7 @@ import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Option;
@@ -147,6 +148,7 @@ public final class TableChanges {
                             session);
             case AlterAction.SetTablespace set ->
                     StorageHints.accept(List.of(), set.tablespace(), session);
+            case AlterAction.SetTriggers set -> new TriggerChanges(session).setState(set, table);
             case AlterAction.SetLogged _ -> session.notice("01000", "every table is logged");
             case AlterAction.ColumnHint hint -> StorageHints.accept(hint, table, session);
             case AlterAction.OwnerTo change ->

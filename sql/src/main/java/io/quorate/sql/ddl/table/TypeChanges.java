@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -22,6 +23,7 @@ import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction.AlterType;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
@@ -143,6 +145,20 @@ final class TypeChanges {
             }
         }
         Schema schema = session.changes().known();
+        for (TriggerDescriptor trigger : table.triggers()) {
+            if (Dependencies.of(trigger, table, schema)
+                    .contains(new Dependencies.Target(table.oid(), column.id()))) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "cannot alter type of a column used in a trigger definition")
+                        .withDetail(
+                                "trigger %s on %s depends on column \"%s\""
+                                        .formatted(
+                                                trigger.name(),
+                                                session.described(table),
+                                                column.name()));
+            }
+        }
         for (Derived view : ViewDependencies.readersOf(table.oid(), column.id(), schema)) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,

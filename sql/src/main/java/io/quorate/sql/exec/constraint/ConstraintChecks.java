@@ -13,6 +13,7 @@ import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Gone;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
 import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.type.SessionFormat;
@@ -32,6 +33,9 @@ public final class ConstraintChecks {
 
     /// The most checks that a transaction may have pending.
     public static final long PENDING_MAX = 5_000_000;
+
+    /// Null until the statement meets a table with triggers.
+    private @Nullable TriggerQueue triggers;
 
     /// A check of one row against one constraint.
     sealed interface Pending {
@@ -331,5 +335,19 @@ public final class ConstraintChecks {
 
     public Deque<Distinct> distinct() {
         return distinct;
+    }
+
+    /// The triggers that fire after these checks.
+    public TriggerQueue triggers(Workspace workspace) {
+        TriggerQueue queue = triggers == null ? new TriggerQueue(workspace) : triggers;
+        triggers = queue;
+        return queue;
+    }
+
+    /// Null if the statement has met no triggers.
+    public @Nullable TriggerQueue takeTriggers() {
+        TriggerQueue queue = triggers;
+        triggers = null;
+        return queue;
     }
 }

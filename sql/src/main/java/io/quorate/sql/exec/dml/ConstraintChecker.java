@@ -11,11 +11,13 @@ import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Gone;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
 import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.exec.constraint.TriggerQueue;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Invocations;
@@ -34,6 +36,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the queued [ConstraintChecks] at the end of a statement: first the referential actions, in the order
@@ -61,12 +64,16 @@ public final class ConstraintChecker {
         distinct = checks.distinct();
     }
 
-    /// Runs the checks of the frame's run that are not deferred, and those that they cause.
+    /// Runs the checks of the frame's run that are not deferred, and those that they cause. Then its AFTER triggers fire.
     public static void checkStatement(Frame frame) {
         ConstraintChecks checks = frame.run().checks();
         defer(frame);
         if (checks.size() > 0) {
             new ConstraintChecker(checks).checkAll(frame);
+        }
+        TriggerQueue triggers = checks.takeTriggers();
+        if (triggers != null) {
+            Triggers.fireQueued(triggers, frame);
         }
     }
 
@@ -211,22 +218,44 @@ public final class ConstraintChecker {
         return values;
     }
 
-    /// Returns whether a row kept the old key: as its default, by rounding, or in a generated column.
+    /// Returns whether a row kept the old key: as its default, by rounding, in a generated column, or by a trigger.
     private static boolean follow(Gone change, Action action, TargetRows targets, Frame frame) {
         boolean stillReferring = false;
         TableKeys.Dependent dependent = change.dependent();
         TableWriter writer = TableWriter.of(dependent.table(), frame);
         int width = dependent.table().rows().table().columns().size();
+        boolean deletes = action == Action.CASCADE && change.newRow() == null;
+        Triggers triggers = Triggers.of(dependent.table(), frame);
+        Set<Integer> columns =
+                triggers == null ? Set.of() : triggers.columnsAt(dependent.positions());
+        if (triggers != null) {
+            triggers.begin(deletes ? Event.DELETE : Event.UPDATE, columns);
+        }
         for (@Nullable Object[] target : targets.rows()) {
             Cancellation.step();
             ByteSlice key = targets.keyOf(target);
             @Nullable Object[] oldRow = java.util.Arrays.copyOf(target, width);
-            if (action == Action.CASCADE && change.newRow() == null) {
-                writer.delete(key, oldRow);
+            if (deletes) {
+                if (triggers == null) {
+                    writer.delete(key, oldRow);
+                } else {
+                    stillReferring |= !triggers.delete(writer, key, oldRow);
+                }
                 continue;
             }
             @Nullable Object[] newRow = oldRow.clone();
             set(change, action, newRow, frame);
+            if (triggers != null) {
+                Triggers.Updated updated = triggers.update(writer, key, oldRow, newRow, columns);
+                stillReferring |=
+                        updated == null
+                                || !ConstraintChecks.differ(
+                                        dependent.table().rows().table(),
+                                        oldRow,
+                                        updated.row(),
+                                        dependent.positions());
+                continue;
+            }
             ByteSlice newKey = writer.checkUpdate(key, newRow);
             writer.removeOld(key, oldRow, newKey, newRow);
             writer.writeNew(key, oldRow, newKey, newRow);

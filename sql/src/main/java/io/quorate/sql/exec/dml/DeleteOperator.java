@@ -2,10 +2,12 @@ package io.quorate.sql.exec.dml;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RowLock;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Arrays;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes the rows of its input, which are as in [UpdateOperator].
@@ -22,11 +24,20 @@ public final class DeleteOperator extends ChangeOperator {
     @Override
     void change() {
         int width = node.table().rows().table().columns().size();
+        Triggers triggers = Triggers.of(node.table(), frame());
+        if (triggers != null) {
+            triggers.begin(Event.DELETE, Set.of());
+        }
         TargetRows targets = TargetRows.of(node.input(), input, width, RowLock.UPDATE, frame());
         TableWriter writer = TableWriter.of(node.table(), frame());
         for (@Nullable Object[] source : targets.rows()) {
             Cancellation.step();
-            writer.delete(targets.keyOf(source), Arrays.copyOf(source, width));
+            @Nullable Object[] row = Arrays.copyOf(source, width);
+            if (triggers == null) {
+                writer.delete(targets.keyOf(source), row);
+            } else if (!triggers.delete(writer, targets.keyOf(source), row)) {
+                continue;
+            }
             changed(source);
         }
         targets.close();

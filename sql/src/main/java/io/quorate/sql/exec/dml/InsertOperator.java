@@ -1,10 +1,12 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Inserts the rows of its input. They are all read first where reading could meet what was written:
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class InsertOperator extends ChangeOperator {
     private final Operator input;
     private final PlanNode.Insert node;
+    private @Nullable Triggers triggers;
 
     public InsertOperator(Operator input, PlanNode.Insert node, Frame frame) {
         super(frame, node.returning());
@@ -22,7 +25,11 @@ public final class InsertOperator extends ChangeOperator {
     @Override
     void change() {
         TableWriter writer = TableWriter.of(node.table(), frame());
-        if (node.input() instanceof PlanNode.Values) {
+        triggers = Triggers.of(node.table(), frame());
+        if (triggers != null) {
+            triggers.begin(Event.INSERT, Set.of());
+        }
+        if (triggers == null && node.input() instanceof PlanNode.Values) {
             input.open();
             try {
                 for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
@@ -42,6 +49,13 @@ public final class InsertOperator extends ChangeOperator {
 
     private void insert(TableWriter writer, @Nullable Object[] given) {
         Cancellation.step();
+        if (triggers != null) {
+            @Nullable Object[] written = triggers.insert(writer, given);
+            if (written != null) {
+                changed(written);
+            }
+            return;
+        }
         @Nullable Object[] row = writer.own(given);
         writer.check(row);
         writer.insert(writer.newKey(row), row);

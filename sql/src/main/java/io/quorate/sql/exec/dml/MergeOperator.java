@@ -6,6 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RowLock;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Does for each row of its input what MERGE says: the input's rows are those of the data source, then
@@ -38,6 +40,8 @@ public final class MergeOperator extends ChangeOperator {
     private final Operator input;
     private final PlanNode.Merge node;
     private final int width;
+    private @Nullable Triggers triggers;
+    private final Set<Integer> updatedColumns = new HashSet<>();
 
     public MergeOperator(Operator input, PlanNode.Merge node, Frame frame) {
         super(frame, null);
@@ -49,6 +53,7 @@ public final class MergeOperator extends ChangeOperator {
     @Override
     void change() {
         TableWriter writer = TableWriter.of(node.table(), frame());
+        beginTriggers();
         Workspace workspace = frame().run().workspace();
         try (HeldRows changes = workspace.holdRows();
                 Account takenKeys = workspace.spillable()) {
@@ -69,7 +74,55 @@ public final class MergeOperator extends ChangeOperator {
                 }
             }
             lock(new ArrayList<>(taken));
-            carryOut(changes, writer);
+            if (triggers == null) {
+                carryOut(changes, writer);
+            } else {
+                carryOut(changes, writer, triggers);
+            }
+        }
+    }
+
+    private void beginTriggers() {
+        Triggers found = Triggers.of(node.table(), frame());
+        if (found == null) {
+            return;
+        }
+        triggers = found;
+        Set<Event> events = new HashSet<>();
+        for (PlanNode.MergeBranch branch : node.branches()) {
+            switch (branch.action()) {
+                case PlanNode.MergeAction.Insert _ -> events.add(Event.INSERT);
+                case PlanNode.MergeAction.Delete _ -> events.add(Event.DELETE);
+                case PlanNode.MergeAction.Update update -> {
+                    events.add(Event.UPDATE);
+                    updatedColumns.addAll(found.columnsAt(update.positions()));
+                }
+                case PlanNode.MergeAction.Nothing _ -> {}
+            }
+        }
+        Stream.of(Event.INSERT, Event.UPDATE, Event.DELETE)
+                .filter(events::contains)
+                .forEach(event -> found.begin(event, updatedColumns));
+    }
+
+    /// Row by row. The new rows are not checked yet, and their keys are placeholders.
+    private void carryOut(HeldRows changes, TableWriter writer, Triggers firing) {
+        for (@Nullable Object[] flat : changes) {
+            Change change = changeOf(flat);
+            ByteSlice key = change.oldKey();
+            @Nullable Object[] oldRow = change.oldRow();
+            @Nullable Object[] newRow = change.newRow();
+            boolean isDone;
+            if (key == null || oldRow == null) {
+                isDone = firing.insert(writer, Check.present(newRow, "it is an insert")) != null;
+            } else if (newRow == null) {
+                isDone = firing.delete(writer, key, oldRow);
+            } else {
+                isDone = firing.update(writer, key, oldRow, newRow, updatedColumns) != null;
+            }
+            if (isDone) {
+                changed(Evaluator.NO_ROW);
+            }
         }
     }
 
@@ -118,6 +171,9 @@ public final class MergeOperator extends ChangeOperator {
                 for (int i = 0; i < width; i++) {
                     newRow[i] = frame().evaluate(insert.row().get(i), row);
                 }
+                if (triggers != null) {
+                    yield new Change(null, null, ByteSlice.EMPTY, newRow);
+                }
                 writer.check(newRow);
                 yield new Change(null, null, writer.newKey(newRow), newRow);
             }
@@ -125,6 +181,9 @@ public final class MergeOperator extends ChangeOperator {
                 @Nullable Object[] newRow = tableRow(row);
                 for (int i = 0; i < update.positions().length; i++) {
                     newRow[update.positions()[i]] = frame().evaluate(update.values().get(i), row);
+                }
+                if (triggers != null) {
+                    yield new Change(keyOf(row), tableRow(row), ByteSlice.EMPTY, newRow);
                 }
                 ByteSlice newKey = writer.checkUpdate(keyOf(row), newRow);
                 writer.checkViews(newRow);

@@ -4,12 +4,14 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RowLock;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Arrays;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Updates the rows of its input: the table's columns, the key, then what FROM adds.
@@ -33,6 +35,11 @@ public final class UpdateOperator extends ChangeOperator {
     @Override
     void change() {
         int width = node.table().rows().table().columns().size();
+        Triggers triggers = Triggers.of(node.table(), frame());
+        Set<Integer> columns = triggers == null ? Set.of() : triggers.columnsAt(node.positions());
+        if (triggers != null) {
+            triggers.begin(Event.UPDATE, columns);
+        }
         TargetRows targets =
                 TargetRows.of(node.input(), input, width, RowLock.NO_KEY_UPDATE, frame());
         TableWriter writer = TableWriter.of(node.table(), frame());
@@ -42,10 +49,33 @@ public final class UpdateOperator extends ChangeOperator {
         sources.open();
         for (@Nullable Object[] source = sources.next(); source != null; source = sources.next()) {
             Cancellation.step();
-            changes.add(prepare(writer, source, targets.keyOf(source), width));
+            ByteSlice key = targets.keyOf(source);
+            @Nullable Object[] newRow = assigned(source, width);
+            // With triggers a row is checked when they are done with it.
+            ByteSlice newKey = triggers == null ? check(writer, key, newRow) : key;
+            changes.add(RowArrays.joined(source, RowArrays.joined(newRow, new Object[] {newKey})));
         }
         sources.close();
         targets.close();
+        if (triggers == null) {
+            write(changes, writer, width);
+        } else {
+            for (@Nullable Object[] change : changes) {
+                Change each = changeOf(change, width);
+                Cancellation.step();
+                Triggers.Updated updated =
+                        triggers.update(
+                                writer, each.oldKey(), each.oldRow(), each.newRow(), columns);
+                if (updated != null) {
+                    System.arraycopy(updated.row(), 0, each.sourceRow(), 0, width);
+                    changed(each.sourceRow());
+                }
+            }
+        }
+        changes.close();
+    }
+
+    private void write(HeldRows changes, TableWriter writer, int width) {
         for (@Nullable Object[] change : changes) {
             Change each = changeOf(change, width);
             Cancellation.step();
@@ -59,18 +89,21 @@ public final class UpdateOperator extends ChangeOperator {
             System.arraycopy(each.newRow(), 0, row, 0, width);
             changed(row);
         }
-        changes.close();
     }
 
-    private @Nullable Object[] prepare(
-            TableWriter writer, @Nullable Object[] source, ByteSlice key, int width) {
+    private @Nullable Object[] assigned(@Nullable Object[] source, int width) {
         @Nullable Object[] newRow = Arrays.copyOf(source, width);
         for (int i = 0; i < node.positions().length; i++) {
             newRow[node.positions()[i]] = frame().evaluate(node.values().get(i), source);
         }
+        return newRow;
+    }
+
+    /// Returns the key that the row will have.
+    private ByteSlice check(TableWriter writer, ByteSlice key, @Nullable Object[] newRow) {
         ByteSlice newKey = writer.checkUpdate(key, newRow);
         writer.checkViews(newRow);
-        return RowArrays.joined(source, RowArrays.joined(newRow, new Object[] {newKey}));
+        return newKey;
     }
 
     private static Change changeOf(@Nullable Object[] held, int width) {

@@ -10,6 +10,7 @@ import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.dml.TableWriter.Arbiter;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -66,6 +67,11 @@ public final class UpsertOperator extends ChangeOperator {
 
     private long knownRowBytes;
 
+    /// With them each row is a batch of its own, since they may change any other.
+    private @Nullable Triggers triggers;
+
+    private Set<Integer> updatedColumns = Set.of();
+
     /// The keys of the rows that this statement wrote.
     private final Set<ByteSlice> written = new HashSet<>();
 
@@ -86,12 +92,24 @@ public final class UpsertOperator extends ChangeOperator {
     @Override
     void change() {
         TableWriter writer = TableWriter.of(node.table(), frame());
+        triggers = Triggers.of(node.table(), frame());
+        if (triggers != null) {
+            triggers.begin(Event.INSERT, Set.of());
+            if (conflict.updates()) {
+                updatedColumns = triggers.columnsAt(conflict.positions());
+                triggers.begin(Event.UPDATE, updatedColumns);
+            }
+        }
         HeldRows held = frame().run().hold(input);
         List<Proposal> batch = new ArrayList<>();
         long batchBytes = 0;
         for (@Nullable Object[] given : held) {
             Cancellation.step();
-            @Nullable Object[] row = writer.own(given);
+            @Nullable Object[] row =
+                    triggers == null ? writer.own(given) : triggers.beforeInsert(given);
+            if (row == null) {
+                continue;
+            }
             if (checksViewLate) {
                 writer.checkForTable(row);
             } else {
@@ -99,7 +117,9 @@ public final class UpsertOperator extends ChangeOperator {
             }
             batch.add(proposal(writer, row));
             batchBytes += ValueSize.ofRow(row);
-            if (batch.size() == LOCK_BATCH_KEYS || batchBytes >= LOCK_BATCH_BYTES) {
+            if (triggers != null
+                    || batch.size() == LOCK_BATCH_KEYS
+                    || batchBytes >= LOCK_BATCH_BYTES) {
                 carryOut(batch, writer);
                 batch.clear();
                 batchBytes = 0;
@@ -135,7 +155,7 @@ public final class UpsertOperator extends ChangeOperator {
     private void learn(List<Proposal> batch) {
         knownRows.clear();
         knownRowBytes = 0;
-        if (!conflict.updates()) {
+        if (!conflict.updates() || triggers != null) {
             // Rows that exist are not locked, so write memory does not limit how many keys would
             // gather here.
             known.clear();
@@ -253,6 +273,9 @@ public final class UpsertOperator extends ChangeOperator {
                         : proposal.arbiters().stream().map(Arbiter::index).toList();
         writer.insert(proposal.key(), proposal.row(), absent);
         wrote(proposal.key(), proposal.arbiters());
+        if (triggers != null) {
+            triggers.afterInsert(proposal.row());
+        }
         changed(withXmax(proposal.row(), false));
     }
 
@@ -274,6 +297,15 @@ public final class UpsertOperator extends ChangeOperator {
         @Nullable Object[] newRow = Arrays.copyOf(oldRow, oldRow.length);
         for (int i = 0; i < conflict.positions().length; i++) {
             newRow[conflict.positions()[i]] = frame().evaluate(conflict.values().get(i), both);
+        }
+        if (triggers != null) {
+            Triggers.Updated updated =
+                    triggers.update(writer, oldKey, oldRow, newRow, updatedColumns);
+            if (updated != null) {
+                written.add(updated.key());
+                changed(withXmax(updated.row(), true));
+            }
+            return;
         }
         ByteSlice newKey = writer.checkUpdate(oldKey, newRow);
         writer.checkViews(newRow);

@@ -39,6 +39,7 @@ public final class PlanCompiler {
     private int effects;
 
     private boolean changesSettings;
+    private boolean callsVolatileRoutine;
 
     private PlanCompiler() {}
 
@@ -46,7 +47,9 @@ public final class PlanCompiler {
         PlanCompiler compiler = new PlanCompiler();
         roots.forEach(root -> compiler.node(root, Demands.Demand.ALL));
         return new Evaluators(
-                compiler.compiled, compiler.changesSettings ? new Batching() : compiler.batching);
+                compiler.compiled,
+                compiler.changesSettings ? new Batching() : compiler.batching,
+                compiler.callsVolatileRoutine);
     }
 
     public static Evaluators compile(ConversionPlan conversion) {
@@ -54,13 +57,13 @@ public final class PlanCompiler {
         compiler.scalars(conversion.columns());
         compiler.generated(conversion.generated());
         compiler.checks(conversion.checks());
-        return new Evaluators(compiler.compiled, compiler.batching);
+        return new Evaluators(compiler.compiled, compiler.batching, compiler.callsVolatileRoutine);
     }
 
     public static Evaluators compileGenerated(List<PlanNode.GeneratedColumn> columns) {
         PlanCompiler compiler = new PlanCompiler();
         compiler.generated(columns);
-        return new Evaluators(compiler.compiled, compiler.batching);
+        return new Evaluators(compiler.compiled, compiler.batching, compiler.callsVolatileRoutine);
     }
 
     private void node(PlanNode node) {
@@ -239,7 +242,10 @@ public final class PlanCompiler {
         if (scalar == null) {
             return this;
         }
-        effects += Exprs.hasSideEffects(scalar.expr()) ? 1 : 0;
+        if (Exprs.hasSideEffects(scalar.expr())) {
+            effects++;
+            callsVolatileRoutine |= Exprs.callsRoutine(scalar.expr());
+        }
         if (compiled.containsKey(scalar)) {
             return this;
         }

@@ -8,11 +8,20 @@ import java.util.IdentityHashMap;
 public final class Evaluators {
     private final IdentityHashMap<Scalar, Evaluator> compiled;
     private final Batching batching;
+    private final boolean callsVolatileRoutine;
 
     /// @param compiled must not be changed afterwards, nor `batching`
-    public Evaluators(IdentityHashMap<Scalar, Evaluator> compiled, Batching batching) {
+    public Evaluators(
+            IdentityHashMap<Scalar, Evaluator> compiled,
+            Batching batching,
+            boolean callsVolatileRoutine) {
+        this.callsVolatileRoutine = callsVolatileRoutine;
         this.batching = batching;
         this.compiled = compiled;
+    }
+
+    public boolean callsVolatileRoutine() {
+        return callsVolatileRoutine;
     }
 
     Batching batching() {

@@ -72,6 +72,8 @@ public final class SystemFunctions {
         registry.function(
                 "current_schemas",
                 (c, a) -> SqlArray.of(SqlType.NAME, c.searchPath(booleanAt(a, 0))));
+        registry.function(
+                "pg_trigger_depth", (c, a) -> c.catalog().describe("pg_trigger_depth", a));
         registry.function("pg_backend_pid", (c, a) -> (long) c.backendPid());
         registry.function("pg_cancel_backend", (c, a) -> c.cancelSession(intAt(a, 0)));
         registry.function(

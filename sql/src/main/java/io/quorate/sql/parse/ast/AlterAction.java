@@ -126,7 +126,14 @@ public sealed interface AlterAction extends Node {
     record TransferLeader(Compound.@Nullable Row key, @Nullable Long node, int position)
             implements AlterAction {}
 
-    /// An action of PostgreSQL that is recognised by its words only: triggers, rules, row security,
+    /// `ENABLE [ALWAYS | REPLICA] TRIGGER` and `DISABLE TRIGGER`.
+    ///
+    /// @param state `enabled`, `disabled`, `always` or `replica`
+    /// @param name null for USER and ALL
+    record SetTriggers(String state, @Nullable Name name, boolean isAll, int position)
+            implements AlterAction {}
+
+    /// An action of PostgreSQL that is recognised by its words only: rules, row security,
     /// replica identity, clustering.
     record Unsupported(String action, int position) implements AlterAction {}
 }

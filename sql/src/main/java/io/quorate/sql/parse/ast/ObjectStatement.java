@@ -175,6 +175,25 @@ public sealed interface ObjectStatement extends Statement {
     record AlterObject(ObjectKind kind, QualifiedName name, AlterAction action, int position)
             implements ObjectStatement {}
 
+    /// @param events `insert`, `delete`, `update` or `truncate`
+    /// @param columns of `UPDATE OF`
+    record CreateTrigger(
+            boolean orReplace,
+            Name name,
+            boolean isBefore,
+            List<String> events,
+            List<Name> columns,
+            QualifiedName table,
+            boolean isForEachRow,
+            @Nullable Expression when,
+            QualifiedName function,
+            List<String> arguments,
+            int position)
+            implements ObjectStatement {}
+
+    record RenameTrigger(Name name, QualifiedName table, Name newName, int position)
+            implements ObjectStatement {}
+
     /// DROP of everything that is named by a name alone, or, for a trigger, rule or policy, by a
     /// name and its table, which then comes first in the qualified name.
     record Drop(

@@ -20,7 +20,7 @@ public record Header(
         PROCEDURE,
         /// Of DO.
         BLOCK,
-        /// Its result is a row of the table.
+        /// Its result is `record`, and at each call a row of the table.
         TRIGGER
     }
 

@@ -403,6 +403,11 @@ final class Body implements BodyRunner {
         if (kind == Kind.READING) {
             throw BodyRules.notInReadingFunction(command.get());
         }
+        if (transactions.readsPast()) {
+            throw new QuorateException(
+                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                    "cannot execute " + command.get() + " in a query that reads the past");
+        }
         runner.requireSessionTransaction();
     }
 

@@ -176,7 +176,9 @@ final class CopyIn implements CopyInSink {
                 return;
             }
             if (load == null) {
-                insert.row(context);
+                if (!insert.row(context)) {
+                    return;
+                }
             } else {
                 insert.load(context, load, decoder.lineNumber());
             }

@@ -8,11 +8,13 @@ import io.quorate.sql.access.Securable;
 import io.quorate.sql.bind.routine.RoutineLookup;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.RoutineHost;
 import io.quorate.sql.nested.RowStore;
+import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.plpgsql.PlPgSql;
 import io.quorate.sql.routine.Language;
 import io.quorate.sql.routine.SqlLanguage;
@@ -34,6 +36,8 @@ public final class SessionRoutines {
     private static final int ROUTINES_MAX = 1_024;
 
     private static final int SIGNATURES_MAX = 16;
+
+    private static final Signature OF_TRIGGERS = new Signature(List.of(), RoutineTypes.TRIGGER);
 
     private final SessionScope session;
     private final Map<String, Language> languages =
@@ -112,6 +116,23 @@ public final class SessionRoutines {
                                     !attributes.isSecurityDefiner()
                                             && attributes.settings().isEmpty())) {
                         return languageOf(routine.descriptor()).call(routine, arguments, runner);
+                    }
+                });
+    }
+
+    /// The privilege to execute the function was checked when the trigger was created.
+    @Nullable Object callTrigger(RoutineHost host, Schema schema, TriggerCall call) {
+        RoutineDescriptor descriptor = schema.routine(call.trigger().functionOid());
+        if (descriptor == null) {
+            throw RoutineLookup.dropped(call.trigger().functionOid());
+        }
+        TypedRoutine routine = typed(descriptor, OF_TRIGGERS, schema).routine;
+        return asDeclared(
+                descriptor,
+                schema,
+                () -> {
+                    try (BodyRunner runner = host.enter(descriptor.attributes().volatility())) {
+                        return PlPgSql.fire(routine, call, runner);
                     }
                 });
     }

@@ -5,6 +5,7 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -57,6 +58,9 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     public StatementResult run() {
         isCommitting = false;
         Admitted admitted = runner.admit(statement, this, failedTransactions + restarts == 0);
+        if (standsAlone && mayRunStatements(admitted.plan())) {
+            runner.sequences().startJournal();
+        }
         StatementContext context = runner.contextOf(admitted, null);
         try {
             HeldRows rows =
@@ -72,6 +76,14 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             context.close();
             throw failure;
         }
+    }
+
+    private static boolean mayRunStatements(CompiledPlan plan) {
+        boolean may = plan.callsVolatileRoutine();
+        for (TableDescriptor table : plan.physical().changedTables()) {
+            may |= !table.triggers().isEmpty();
+        }
+        return may;
     }
 
     private HeldRows execute(CompiledPlan plan, ExecutionContext context) {
@@ -98,6 +110,8 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     public boolean retryAfter(QuorateException error) {
         if (runner.takeNeedsSessionTransaction() && standsAlone) {
             transactions.abandonAlone();
+            // Nothing conflicted, so the client expects no gap in its sequences.
+            runner.sequences().putBack(runner.sequences().endJournal(), transactions.schema());
             standsAlone = false;
             restarts = 0;
             Check.present(statement.lastPlan(), "it has run")

@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.session.routine.SessionRoutines;
+import io.quorate.sql.session.routine.SessionTriggers;
 import io.quorate.sql.session.state.SessionScope;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,4 +22,5 @@ public record SessionFunctions(
         ClusterLocks locks,
         Function<Schema, SystemContext> systemViews,
         Supplier<Bodies> bodies,
-        SessionRoutines routines) {}
+        SessionRoutines routines,
+        SessionTriggers triggers) {}

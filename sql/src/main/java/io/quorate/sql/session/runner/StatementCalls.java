@@ -12,6 +12,8 @@ import io.quorate.sql.function.Volatility;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.RoutineHost;
 import io.quorate.sql.nested.RowStore;
+import io.quorate.sql.nested.TriggerCall;
+import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.session.locking.AdvisoryLocks;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
@@ -31,7 +33,7 @@ record StatementCalls(
         Schema schema,
         Transaction transaction,
         StatementContext context)
-        implements CallContext, CatalogLookup, RoutineHost {
+        implements CallContext, CatalogLookup, RoutineHost, TriggerHost {
     /// Some thirty years.
     private static final long SLEEP_MICROS_MAX = 1_000_000_000_000_000L;
 
@@ -60,6 +62,21 @@ record StatementCalls(
             int oid, Signature signature, @Nullable Object[] arguments) {
         requireGateway();
         return functions.routines().call(this, schema, oid, signature, arguments);
+    }
+
+    @Override
+    public boolean firesTriggers() {
+        return context.firesTriggers();
+    }
+
+    @Override
+    public boolean holds(TriggerCall call) {
+        return functions.triggers().holds(call, schema, this);
+    }
+
+    @Override
+    public @Nullable Object fire(TriggerCall call) {
+        return functions.triggers().fire(call, schema, this);
     }
 
     @Override
@@ -245,6 +262,9 @@ record StatementCalls(
 
     @Override
     public @Nullable Object describe(String function, @Nullable Object[] arguments) {
+        if (function.equals("pg_trigger_depth")) {
+            return (long) functions.triggers().depth();
+        }
         requireGateway();
         if (function.equals("pg_sequence_last_value") && arguments[0] instanceof Long oid) {
             return functions.sequences().lastOfAnySession(schema, oid);

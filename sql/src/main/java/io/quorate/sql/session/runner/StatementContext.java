@@ -34,6 +34,7 @@ public final class StatementContext implements AutoCloseable {
     private @Nullable CompiledPlan plan;
 
     private boolean hidesNestedWrites;
+    private boolean firesTriggers = true;
 
     StatementContext(
             SessionFunctions functions,
@@ -105,6 +106,15 @@ public final class StatementContext implements AutoCloseable {
     StatementContext running(CompiledPlan admitted) {
         plan = admitted;
         return this;
+    }
+
+    /// For a statement by which a schema change moves rows.
+    void suppressTriggers() {
+        firesTriggers = false;
+    }
+
+    boolean firesTriggers() {
+        return firesTriggers;
     }
 
     /// The tables that its plan writes, whose definitions the functions that it calls must leave alone.

@@ -9,6 +9,7 @@ import io.quorate.sql.access.ErrorDetails;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.CompiledPlan;
@@ -90,7 +91,8 @@ public final class StatementRunner {
         CompiledPlan plan = statement.planFor(schema);
         PhysicalPlan physical = plan.physical();
         transactions.requireWritable(physical, physical.kind().name());
-        if (!physical.writes() && (standsAlone || transactions.isReadOnly())) {
+        if (!physical.writes()
+                && ((standsAlone && !plan.callsVolatileRoutine()) || transactions.isReadOnly())) {
             transactions.beginStaleIfAllowed(schema);
         }
         StatementResult query = null;
@@ -110,10 +112,17 @@ public final class StatementRunner {
                         && transactions.isFresh()
                         && !plan.contention().needsSessionTransaction()
                         && physical.changedTables().stream()
-                                .noneMatch(transactions.temporary()::has);
+                                .noneMatch(this::needsSessionTransaction);
         return retrying(
                 UndoLog.Scope.ROW_RETRY,
                 new ChangeAttempts(this, transactions, statement, commitsItself));
+    }
+
+    /// An AFTER trigger nearly always writes, and the whole statement would have run in vain by then.
+    private boolean needsSessionTransaction(TableDescriptor table) {
+        return transactions.temporary().has(table)
+                || (!table.triggers().isEmpty()
+                        && !table.triggers().stream().allMatch(TriggerDescriptor::isBefore));
     }
 
     /// Null if it locks rows and cannot do so as they are fetched.
@@ -293,6 +302,9 @@ public final class StatementRunner {
             transactions.lockTables(physical);
         }
         StatementContext context = child(parent, schema);
+        if (physical.kind() != PhysicalPlan.Kind.SELECT) {
+            context.suppressTriggers();
+        }
         changes.admitReads(physical.access().scanned());
         transactions.guard().noteReads(schema, physical.access().scanned());
         return plan.start(context.execution(NO_PARAMETERS));
@@ -379,6 +391,10 @@ public final class StatementRunner {
                 commitsItself ? null : transactions.deferred(),
                 statement.meter(),
                 stages);
+    }
+
+    SessionSequences sequences() {
+        return functions.sequences();
     }
 
     boolean allows(Shortcut shortcut) {

@@ -602,6 +602,11 @@ public final class TransactionState {
                 && !isDelegate();
     }
 
+    /// Whether the transaction reads a stale snapshot or one of AS OF SYSTEM TIME, and so cannot write.
+    public boolean readsPast() {
+        return snapshot.isPast();
+    }
+
     public long readLagNanos() {
         return readLagNanos;
     }

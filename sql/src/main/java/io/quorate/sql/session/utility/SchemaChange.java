@@ -24,6 +24,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlStatementSession;
 import io.quorate.sql.ddl.online.JobSession;
@@ -37,6 +38,8 @@ import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.nested.RoutineHost;
+import io.quorate.sql.nested.TriggerCall;
+import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -152,6 +155,27 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         Statement delete = Statements.delete(Relations.ownRows(table, null), null);
         PlanNode root = planner.planUnchecked(delete, schema, List.of()).physical().root();
         return ((PlanNode.Delete) root).table();
+    }
+
+    @Override
+    public void fireTruncate(TableDescriptor table, boolean isBefore) {
+        for (TriggerDescriptor trigger : table.triggers()) {
+            if (trigger.isBefore() == isBefore
+                    && trigger.firesOn(TriggerDescriptor.Event.TRUNCATE)) {
+                TriggerHost host =
+                        (TriggerHost) runner.child(parent, transactions.schema()).calls();
+                TriggerCall call =
+                        new TriggerCall(
+                                table, trigger, TriggerDescriptor.Event.TRUNCATE, null, null);
+                if (host.holds(call)) {
+                    host.fire(call);
+                }
+            }
+        }
+        // A trigger may have left checks that would now run against other rows.
+        if (isBefore) {
+            refusePending(table, "TRUNCATE TABLE");
+        }
     }
 
     // Names and roles.

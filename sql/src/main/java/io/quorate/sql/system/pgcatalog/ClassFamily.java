@@ -121,7 +121,10 @@ public final class ClassFamily {
                         table.replicas() == 0 ? null : option("replicas=" + table.replicas()))
                 .set("relchecks", table.checks().size())
                 .set("relhasindex", !visibleIndexes(table).isEmpty())
-                .set("relhastriggers", hasForeignKeys(schema, part == null ? table : part.table()))
+                .set(
+                        "relhastriggers",
+                        !table.triggers().isEmpty()
+                                || hasForeignKeys(schema, part == null ? table : part.table()))
                 .set("relhassubclass", hasChildren)
                 .set("relispartition", bound != null)
                 .set("relpartbound", bound == null ? null : PartitionFamily.storedBound(bound))

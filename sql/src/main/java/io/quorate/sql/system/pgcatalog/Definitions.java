@@ -255,7 +255,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
         return String.join(", ", shown);
     }
 
-    private @Nullable String tableName(TableDescriptor table, boolean pretty) {
+    @Nullable String tableName(TableDescriptor table, boolean pretty) {
         return pretty
                 ? names.relationName(table.oid())
                 : Identifiers.quote(List.of(table.schema(), table.name()));

@@ -22,6 +22,8 @@ public final class Descriptions {
                     CommentTarget.TYPE,
                     "pg_proc",
                     CommentTarget.ROUTINE,
+                    "pg_trigger",
+                    CommentTarget.TRIGGER,
                     "pg_extension",
                     CommentTarget.EXTENSION,
                     "pg_database",

@@ -58,6 +58,7 @@ public final class ListingFamily {
             if (table.query() == null) {
                 table(rows, table.schema(), table.name())
                         .set("tableowner", RoleFamily.ownerName(schema, table.oid()))
+                        .set("hastriggers", !table.triggers().isEmpty())
                         .set("hasindexes", !ClassFamily.visibleIndexes(table).isEmpty());
             }
         }

@@ -1,5 +1,6 @@
 package io.quorate.sql.system.view;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.ListedTable;
@@ -106,6 +107,7 @@ public final class RowSet {
 
     private static Object zero(SqlType type) {
         return switch (type.kind()) {
+            case BYTEA -> ByteSlice.EMPTY;
             case BOOL -> false;
             case INT2, INT4, INT8, MONEY, OID, DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> 0L;
             case FLOAT4 -> 0f;
@@ -115,8 +117,7 @@ public final class RowSet {
                     SqlArray.empty(Check.present(type.element(), "arrays have elements"));
             case CUSTOM, RANGE, MULTIRANGE ->
                     throw Check.unreachable("no column of that type is NOT NULL: " + type.name());
-            case BYTEA,
-                    NUMERIC,
+            case NUMERIC,
                     TIMETZ,
                     UNSIGNED8,
                     BIT,

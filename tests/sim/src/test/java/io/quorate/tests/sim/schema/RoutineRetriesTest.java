@@ -76,6 +76,14 @@ class RoutineRetriesTest {
     }
 
     @Test
+    void aQueryWhoseFunctionMayWriteIsNotStale() {
+        scenario.world.runFor(Duration.ofSeconds(5));
+        b.run("SET read_consistency = stale");
+        assertThat(b.query("SELECT told(1)")).isEqualTo("2");
+        assertThat(a.query("SELECT n FROM log")).isEqualTo("1");
+    }
+
+    @Test
     void aStatementThatHasMovedAnOlderCursorDoesNotRunAgain() {
         a.run(
                 "CREATE FUNCTION fetched(c refcursor) RETURNS int LANGUAGE plpgsql AS"
@@ -98,6 +106,33 @@ class RoutineRetriesTest {
 
         assertThat(scenario.within(Duration.ofMinutes(3), block)).startsWith("ERROR");
         assertThat(b.takeNotices()).isEmpty();
+    }
+
+    @Test
+    void copyFiresTriggersAlsoIntoANewTable() {
+        a.run(
+                "CREATE FUNCTION odd() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE NOTICE '% %', TG_WHEN, NEW.n;"
+                        + "RETURN CASE WHEN NEW.n % 2 = 1 THEN NEW END;END$$");
+        a.run("BEGIN; CREATE TABLE loaded (n int PRIMARY KEY)");
+        a.run("CREATE TRIGGER w BEFORE INSERT ON loaded EXECUTE FUNCTION odd()");
+        a.run("CREATE TRIGGER x BEFORE INSERT ON loaded FOR EACH ROW EXECUTE FUNCTION odd()");
+        a.run("CREATE TRIGGER y AFTER INSERT ON loaded FOR EACH ROW EXECUTE FUNCTION odd()");
+        a.run("CREATE TRIGGER z AFTER INSERT ON loaded EXECUTE FUNCTION odd()");
+
+        a.copy("COPY loaded FROM STDIN", "1\n2\n3\n");
+        assertThat(a.takeNotices())
+                .containsExactly(
+                        "BEFORE <NULL>",
+                        "BEFORE 1",
+                        "BEFORE 2",
+                        "BEFORE 3",
+                        "AFTER 1",
+                        "AFTER 3",
+                        "AFTER <NULL>");
+        a.run("COMMIT");
+        a.copy("COPY loaded FROM STDIN", "");
+        assertThat(a.takeNotices()).containsExactly("BEFORE <NULL>", "AFTER <NULL>");
+        assertThat(b.query("SELECT n FROM loaded ORDER BY n")).isEqualTo("1 3");
     }
 
     private List<String> notifications() {

@@ -1,0 +1,15 @@
+package io.quorate.sql.nested;
+
+import org.jspecify.annotations.Nullable;
+
+/// The session behind the [io.quorate.sql.function.CallContext] of a statement that changes rows.
+public interface TriggerHost {
+    /// False for the statements by which a schema change moves rows.
+    boolean firesTriggers();
+
+    /// Whether the trigger's WHEN lets it fire.
+    boolean holds(TriggerCall call);
+
+    /// Calls the trigger's function, and returns its row or null.
+    @Nullable Object fire(TriggerCall call);
+}

@@ -1,0 +1,74 @@
+package io.quorate.sql.session.routine;
+
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.exec.expression.ExpressionCompiler;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.function.CallContext;
+import io.quorate.sql.nested.RoutineHost;
+import io.quorate.sql.nested.TriggerCall;
+import io.quorate.sql.session.state.SessionScope;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Evaluates the conditions of triggers and calls their functions. For the session's thread.
+public final class SessionTriggers {
+    private final SessionScope session;
+    private final SessionRoutines routines;
+    private final Binder binder;
+
+    /// By the oid of their trigger, for `boundIn`.
+    private final Map<Long, Evaluator> conditions = new HashMap<>();
+
+    private @Nullable Schema boundIn;
+    private int depth;
+
+    public SessionTriggers(SessionScope session, SessionRoutines routines, Binder binder) {
+        this.session = session;
+        this.routines = routines;
+        this.binder = binder;
+    }
+
+    /// @param schema that the statement is bound against
+    public boolean holds(TriggerCall call, Schema schema, CallContext context) {
+        String stored = call.trigger().expressionSql();
+        if (stored == null) {
+            return true;
+        }
+        if (schema != boundIn) {
+            conditions.clear();
+            boundIn = schema;
+        }
+        Evaluator condition =
+                conditions.computeIfAbsent(
+                        call.trigger().oid(),
+                        _ ->
+                                ExpressionCompiler.evaluatorOf(
+                                        binder.definitions(
+                                                        new BindContext(
+                                                                schema,
+                                                                session.searchPath(),
+                                                                session.format()))
+                                                .bindTriggerCondition(stored, call.table())));
+        return condition.holds(
+                Frame.ofExpressions(context),
+                new @Nullable Object[] {call.oldRow(), call.newRow()});
+    }
+
+    public @Nullable Object fire(TriggerCall call, Schema schema, RoutineHost host) {
+        int outer = depth++;
+        try {
+            return routines.callTrigger(host, schema, call);
+        } finally {
+            depth = outer;
+        }
+    }
+
+    /// `pg_trigger_depth()`.
+    public int depth() {
+        return depth;
+    }
+}

@@ -1,0 +1,202 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// `pg_trigger`, `information_schema.triggers` and `pg_get_triggerdef`.
+public final class TriggerFamily {
+    // The bits of `tgtype`. Those of the events follow.
+    private static final int ROW = 1;
+    private static final int BEFORE = 2;
+    private static final int FIRST_EVENT = 4;
+
+    private static final List<Event> EVENTS = List.of(Event.values());
+
+    private TriggerFamily() {}
+
+    /// @param definitions for a schema and a search path
+    public static void register(
+            Contents contents, BiFunction<Schema, List<String>, Definitions> definitions) {
+        contents.ofSchema(Schema.PG_CATALOG, "pg_trigger", TriggerFamily::triggers);
+        contents.ofSession(
+                "information_schema",
+                "triggers",
+                (context, rows) ->
+                        listed(
+                                context,
+                                definitions.apply(context.schema(), context.searchPath().get()),
+                                rows));
+    }
+
+    private static void triggers(Schema schema, RowSet rows) {
+        for (TableDescriptor table : schema.tables()) {
+            for (TriggerDescriptor trigger : table.triggers()) {
+                int type = (trigger.isForEachRow() ? ROW : 0) | (trigger.isBefore() ? BEFORE : 0);
+                for (Event event : trigger.events()) {
+                    type |= FIRST_EVENT << EVENTS.indexOf(event);
+                }
+                rows.row()
+                        .set("oid", trigger.oid())
+                        .set("tgrelid", table.oid())
+                        .set("tgname", trigger.name())
+                        .set("tgfoid", trigger.functionOid())
+                        .set("tgtype", type)
+                        .set("tgenabled", letterOf(trigger.state()))
+                        .set("tgnargs", trigger.arguments().size())
+                        .set(
+                                "tgattr",
+                                SqlArray.vector(
+                                        SqlType.INT2,
+                                        trigger.columnIds().stream().map(Long::valueOf).toArray()))
+                        .set(
+                                "tgargs",
+                                ByteSlice.utf8(
+                                        trigger.arguments().stream()
+                                                .map(each -> each + '\0')
+                                                .collect(Collectors.joining())))
+                        .set("tgqual", trigger.expressionSql());
+            }
+        }
+    }
+
+    private static String letterOf(TriggerDescriptor.State state) {
+        return switch (state) {
+            case ENABLED -> "O";
+            case DISABLED -> "D";
+            case REPLICA -> "R";
+            case ALWAYS -> "A";
+        };
+    }
+
+    private static void listed(
+            SystemView.SystemContext context, Definitions definitions, RowSet rows) {
+        Principal reader = Principal.of(context);
+        String database = context.schema().database().name();
+        for (TableDescriptor table : context.schema().tables()) {
+            if (table.triggers().isEmpty() || !mayChange(reader, Securable.of(table))) {
+                continue;
+            }
+            Map<String, Integer> orders = new HashMap<>();
+            for (TriggerDescriptor trigger : table.triggers()) {
+                for (Event event : trigger.events()) {
+                    if (event == Event.TRUNCATE) {
+                        continue;
+                    }
+                    rows.row()
+                            .set("trigger_catalog", database)
+                            .set("trigger_schema", table.schema())
+                            .set("trigger_name", trigger.name())
+                            .set("event_manipulation", event.name())
+                            .set("event_object_catalog", database)
+                            .set("event_object_schema", table.schema())
+                            .set("event_object_table", table.name())
+                            .set(
+                                    "action_order",
+                                    orders.merge(
+                                                    event + trigger.timing() + trigger.level(),
+                                                    1,
+                                                    Integer::sum)
+                                            .intValue())
+                            .set(
+                                    "action_condition",
+                                    reader.owns(Securable.of(table))
+                                            ? condition(definitions, table, trigger, false)
+                                            : null)
+                            .set("action_statement", action(definitions, trigger))
+                            .set("action_orientation", trigger.level())
+                            .set("action_timing", trigger.timing());
+                }
+            }
+        }
+    }
+
+    private static boolean mayChange(Principal reader, Securable table) {
+        return reader.owns(table)
+                || Stream.of(RightsDescriptor.Right.values())
+                        .anyMatch(right ->
+                                right != RightsDescriptor.Right.SELECT && reader.has(right, table));
+    }
+
+    /// Its CREATE TRIGGER; null for an oid of none.
+    public static @Nullable String definition(Definitions definitions, long oid, boolean pretty) {
+        for (TableDescriptor table : definitions.names().schema().tables()) {
+            for (TriggerDescriptor trigger : table.triggers()) {
+                if (trigger.oid() == oid) {
+                    String condition = condition(definitions, table, trigger, pretty);
+                    return "CREATE TRIGGER %s %s %s ON %s FOR EACH %s %s%s"
+                            .formatted(
+                                    Identifiers.quote(trigger.name()),
+                                    trigger.timing(),
+                                    trigger.events().stream()
+                                            .map(event -> event(event, trigger, table))
+                                            .collect(Collectors.joining(" OR ")),
+                                    definitions.tableName(table, pretty),
+                                    trigger.level(),
+                                    condition == null ? "" : "WHEN (" + condition + ") ",
+                                    action(definitions, trigger));
+                }
+            }
+        }
+        return null;
+    }
+
+    private static String event(Event event, TriggerDescriptor trigger, TableDescriptor table) {
+        return event != Event.UPDATE || trigger.columnIds().isEmpty()
+                ? event.name()
+                : trigger.columnIds().stream()
+                        .map(id ->
+                                Identifiers.quote(table.columns().get(table.positionOf(id)).name()))
+                        .collect(Collectors.joining(", ", "UPDATE OF ", ""));
+    }
+
+    private static @Nullable String condition(
+            Definitions definitions,
+            TableDescriptor table,
+            TriggerDescriptor trigger,
+            boolean pretty) {
+        String stored = trigger.expressionSql();
+        return stored == null
+                ? null
+                : AstPrinter.definition(
+                        definitions.stored().deparseTriggerCondition(stored, table), pretty);
+    }
+
+    private static String action(Definitions definitions, TriggerDescriptor trigger) {
+        Schema schema = definitions.names().schema();
+        RoutineDescriptor function = schema.routine(trigger.functionOid());
+        String signature =
+                function == null
+                        ? "???()"
+                        : RoutineTypes.signature(
+                                function, schema, definitions.names().searchPath());
+        return trigger.arguments().stream()
+                .map(each -> "'" + each.replace("'", "''") + "'")
+                .collect(
+                        Collectors.joining(
+                                ", ",
+                                "EXECUTE FUNCTION "
+                                        + signature.substring(0, signature.length() - 1),
+                                ")"));
+    }
+}
