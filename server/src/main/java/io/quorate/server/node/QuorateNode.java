@@ -179,7 +179,8 @@ public final class QuorateNode implements AutoCloseable {
                         tso.meta(),
                         router,
                         heap.nodes(),
-                        Runtime.getRuntime().availableProcessors() / heap.nodes(),
+                        // Also where nodes share them: one of those leads most regions.
+                        Runtime.getRuntime().availableProcessors(),
                         limits);
         raft.reportServing(this::serving);
         Latency statements = env.metrics().latency("quorate_sql_statement_seconds");

@@ -1,14 +1,21 @@
 package io.quorate.sql.vector;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.ValueEncoding;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /// Columns as bytes. A column of numbers is the width of its widest one in bytes, whether there are nulls,
 /// which rows are null if so, and the numbers; any other is its values, each behind its length.
 public final class ColumnCodec {
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private ColumnCodec() {}
 
     /// The first `count` values.
@@ -48,12 +55,16 @@ public final class ColumnCodec {
         for (int row = 0; hasNulls && row < count; row++) {
             out.putBoolean(column.isNull(row));
         }
+        // Each number is stored as eight bytes, and the next one overwrites those beyond the width.
+        byte[] numbers = new byte[count * width + Long.BYTES];
+        int unusedBits = Long.SIZE - Byte.SIZE * width;
         for (int row = 0; row < count; row++) {
-            long number = column.isNull(row) ? 0 : column.number(row);
-            for (int shift = 8 * (width - 1); shift >= 0; shift -= 8) {
-                out.putByte((int) (number >>> shift));
-            }
+            LONGS.set(
+                    numbers,
+                    row * width,
+                    column.isNull(row) ? 0L : column.number(row) << unusedBits);
         }
+        out.putRaw(numbers, 0, count * width);
     }
 
     private static void readNumbers(Column column, int count, ByteReader in) {
@@ -61,22 +72,18 @@ public final class ColumnCodec {
         if (width < 1 || width > 8) {
             throw new CorruptBytes("numbers of " + width + " bytes");
         }
-        boolean[] nulls = new boolean[count];
-        if (in.getBoolean()) {
-            for (int row = 0; row < count; row++) {
-                nulls[row] = in.getBoolean();
-            }
+        boolean[] nulls = in.getBoolean() ? new boolean[count] : null;
+        for (int row = 0; nulls != null && row < count; row++) {
+            nulls[row] = in.getBoolean();
         }
+        column.setNulls(nulls, 0, count);
+        ByteSlice stored = in.getRaw((int) Math.min((long) count * width, Integer.MAX_VALUE));
+        byte[] bytes = new byte[stored.length() + Long.BYTES];
+        stored.copyTo(bytes, 0);
+        int unusedBits = Long.SIZE - Byte.SIZE * width;
+        long[] numbers = column.numbers();
         for (int row = 0; row < count; row++) {
-            long number = (byte) in.getByte();
-            for (int i = 1; i < width; i++) {
-                number = number << 8 | in.getByte();
-            }
-            if (nulls[row]) {
-                column.setNull(row);
-            } else {
-                column.setNumber(row, number);
-            }
+            numbers[row] = (long) LONGS.get(bytes, row * width) >> unusedBits;
         }
     }
 

@@ -13,6 +13,7 @@ import io.quorate.txn.api.Transaction.Effort;
 import io.quorate.txn.api.Transaction.Piece;
 import io.quorate.txn.api.Transaction.Program;
 import io.quorate.txn.api.Transaction.ProgramCursor;
+import io.quorate.txn.internal.KeyDivision;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

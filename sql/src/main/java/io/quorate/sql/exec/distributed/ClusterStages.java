@@ -6,7 +6,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
-import io.quorate.region.api.RegionLocation;
 import io.quorate.sql.exec.distributed.StagedQuery.Share;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Stages;
@@ -19,12 +18,11 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
+import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +33,11 @@ public final class ClusterStages implements Stages {
     /// much memory as a query.
     private static final int TASKS_AT_ONCE_MAX = 4;
 
-    private static final int TASKS_PER_NODE = 2;
+    /// A table with less than this share of the largest one's rows is not worth dividing inside its regions.
+    private static final double DIVIDED_SHARE_MIN = 0.25;
 
     private final Env env;
+    private final TransactionManager transactions;
     private final RegionClient regions;
     private final StageNodes nodes;
     private final StageHost host;
@@ -60,6 +60,7 @@ public final class ClusterStages implements Stages {
             TemporaryFiles files,
             int processors) {
         this.env = env;
+        this.transactions = transactions;
         this.regions = regions;
         this.nodes = new StageNodes(env, nodes);
         this.memory = memory;
@@ -88,12 +89,12 @@ public final class ClusterStages implements Stages {
     @Override
     public @Nullable RowSource run(
             PlanNode.Staged part, Gateway gateway, ExecutionContext context) {
-        int tasks = TASKS_PER_NODE * nodes.all().size();
+        int tasks = TableShares.TASKS_PER_NODE * nodes.all().size();
         List<Stage> stages = StageCutter.cut(part.input(), tasks, gateway::fragment);
         if (stages == null) {
             return null;
         }
-        List<StagedQuery.Plan> plans = plans(stages, tasks, context.parameters());
+        List<StagedQuery.Plan> plans = plans(stages, tasks, context);
         for (Stage stage : stages) {
             if (stage.table() != null) {
                 context.transaction().countAsRead(stage.table());
@@ -187,9 +188,18 @@ public final class ClusterStages implements Stages {
         }
     }
 
-    private List<StagedQuery.Plan> plans(
-            List<Stage> stages, int tasks, @Nullable Object[] parameters) {
-        List<List<Share>> shares = stages.stream().map(stage -> shares(stage, tasks)).toList();
+    private List<StagedQuery.Plan> plans(List<Stage> stages, int tasks, ExecutionContext context) {
+        Transaction reader = transactions.readAt(context.transaction().readTimestamp());
+        double dividedRows =
+                DIVIDED_SHARE_MIN * stages.stream().mapToDouble(Stage::tableRows).max().orElse(0);
+        List<List<Share>> shares =
+                stages.stream()
+                        .map(stage ->
+                                shares(
+                                        stage,
+                                        tasks,
+                                        stage.tableRows() >= dividedRows ? reader : null))
+                        .toList();
         int[] parts = new int[stages.size()];
         parts[parts.length - 1] = 1;
         for (int i = 0; i < parts.length; i++) {
@@ -202,7 +212,9 @@ public final class ClusterStages implements Stages {
             Stage stage = stages.get(i);
             plans.add(
                     new StagedQuery.Plan(
-                            stage.isGateways() ? null : StageCodec.write(stage, parameters),
+                            stage.isGateways()
+                                    ? null
+                                    : StageCodec.write(stage, context.parameters()),
                             stage.inputs().stream().map(Stage.Source::stage).toList(),
                             shares.get(i),
                             parts[i]));
@@ -210,7 +222,8 @@ public final class ClusterStages implements Stages {
         return plans;
     }
 
-    private List<Share> shares(Stage stage, int tasks) {
+    /// @param reader as for [TableShares#of]
+    private List<Share> shares(Stage stage, int tasks, @Nullable Transaction reader) {
         if (stage.isGateways()) {
             return List.of(Share.NOTHING);
         }
@@ -218,24 +231,7 @@ public final class ClusterStages implements Stages {
         if (table == null) {
             return Collections.nCopies(stage.isAlone() ? 1 : tasks, Share.NOTHING);
         }
-        Map<NodeId, List<KeyRange>> byLeader = new TreeMap<>();
-        for (RegionLocation location : regions.locationsOf(table)) {
-            NodeId leader = location.leader();
-            byLeader.computeIfAbsent(
-                            leader == null ? location.region().replicas().getFirst() : leader,
-                            _ -> new ArrayList<>())
-                    .add(location.region().range().intersect(table));
-        }
-        List<Share> shares = new ArrayList<>();
-        byLeader.forEach((node, ranges) -> {
-            int count = Math.min(TASKS_PER_NODE, ranges.size());
-            for (int i = 0; i < count; i++) {
-                int from = i * ranges.size() / count;
-                int to = (i + 1) * ranges.size() / count;
-                shares.add(new Share(List.copyOf(ranges.subList(from, to)), node));
-            }
-        });
-        return shares;
+        return TableShares.of(table, regions.locationsOf(table), reader);
     }
 
     /// All rows; null where they have to be made at the gateway.

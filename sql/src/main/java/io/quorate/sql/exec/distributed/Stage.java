@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///     [io.quorate.sql.plan.RowOrigin]; or what the gateway carries out by itself
 /// @param origin the step of the whole plan whose rows it gives; null where these are not yet whole groups
 /// @param table the rows that are read; null where there are inputs
+/// @param tableRows how many of them are estimated to pass the scan's filter
 /// @param keys over the rows of the plan: rows with equal ones are in the same part of the output
 /// @param keyTypes by which the keys are compared
 /// @param isAlone whether one task has to see all rows
@@ -22,6 +23,7 @@ record Stage(
         @Nullable PlanNode origin,
         List<Source> inputs,
         @Nullable KeyRange table,
+        double tableRows,
         List<Scalar> keys,
         List<SqlType> keyTypes,
         boolean isAlone,

@@ -47,6 +47,7 @@ final class StageCutter {
     private static final class Draft {
         private final List<Stage.Source> inputs = new ArrayList<>();
         private @Nullable KeyRange table;
+        private double tableRows;
         private boolean isAlone;
         private boolean isGateways;
     }
@@ -73,6 +74,7 @@ final class StageCutter {
                         origin,
                         draft.inputs,
                         draft.table,
+                        draft.tableRows,
                         keys,
                         keyTypes,
                         draft.isAlone,
@@ -133,6 +135,7 @@ final class StageCutter {
     private PlanNode table(PlanNode.Gather gather, Draft draft) {
         TableDescriptor table = gather.scan().table().table();
         draft.table = Keys.ofIndex(table, table.primary());
+        draft.tableRows = gather.rows();
         Fragment fragment = fragments.apply(gather);
         if (fragment == null) {
             isPossible = false;

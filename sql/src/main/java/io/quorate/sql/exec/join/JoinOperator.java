@@ -494,6 +494,9 @@ abstract class JoinOperator implements Operator {
             switch (kind) {
                 case INNER, LEFT, RIGHT, FULL -> {
                     spare = reusesRows ? both : null;
+                    if (candidate < 0) {
+                        leftRow = null;
+                    }
                     return both;
                 }
                 case SEMI -> {

@@ -1,4 +1,4 @@
-package io.quorate.txn.read;
+package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
@@ -8,7 +8,7 @@ import java.util.List;
 
 /// Cuts a range where its keys would be cut if they were numbers spread evenly. Where they are not, the
 /// parts differ in size, and no more.
-final class KeyDivision {
+public final class KeyDivision {
     private static final int NUMBER_BYTES = 8;
 
     private KeyDivision() {}
@@ -16,7 +16,7 @@ final class KeyDivision {
     /// Up to `parts` ranges that make up the given one.
     ///
     /// @param last about the last key in the range
-    static List<KeyRange> divide(KeyRange range, ByteSlice last, int parts) {
+    public static List<KeyRange> divide(KeyRange range, ByteSlice last, int parts) {
         int common = 0;
         ByteSlice first = range.start();
         while (common < first.length()

@@ -1,0 +1,73 @@
+package io.quorate.sql.exec.distributed;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionLocation;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.exec.distributed.StagedQuery.Share;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.KeyDivision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Divides a table among the tasks of the nodes that lead its regions.
+final class TableShares {
+    static final int TASKS_PER_NODE = 2;
+
+    private TableShares() {}
+
+    /// @param reader finds where a region's rows lie, to divide a table of few regions evenly; null if that does not pay
+    static List<Share> of(
+            KeyRange table, List<RegionLocation> regions, @Nullable Transaction reader) {
+        Map<NodeId, List<KeyRange>> byLeader = new TreeMap<>();
+        for (RegionLocation location : regions) {
+            NodeId leader = location.leader();
+            KeyRange range = location.region().range().intersect(table);
+            byLeader.computeIfAbsent(
+                            leader == null ? location.region().replicas().getFirst() : leader,
+                            _ -> new ArrayList<>())
+                    .addAll(
+                            reader != null && regions.size() <= TASKS_PER_NODE
+                                    ? divided(range, reader)
+                                    : List.of(range));
+        }
+        List<Share> shares = new ArrayList<>();
+        byLeader.forEach((node, ranges) -> {
+            int count = Math.min(TASKS_PER_NODE, ranges.size());
+            for (int task = 0; task < count; task++) {
+                // In turn, so that each task has a part of every divided region, however unequal
+                // those are.
+                List<KeyRange> own = new ArrayList<>();
+                for (int i = task; i < ranges.size(); i += count) {
+                    own.add(ranges.get(i));
+                }
+                shares.add(new Share(own, node));
+            }
+        });
+        return shares;
+    }
+
+    private static List<KeyRange> divided(KeyRange range, Transaction reader) {
+        ByteSlice first = endOf(range, false, reader);
+        ByteSlice last = first == null ? null : endOf(range, true, reader);
+        if (first == null || last == null) {
+            return List.of(range);
+        }
+        List<KeyRange> parts =
+                new ArrayList<>(
+                        KeyDivision.divide(new KeyRange(first, range.end()), last, TASKS_PER_NODE));
+        parts.set(0, new KeyRange(range.start(), parts.getFirst().end()));
+        return parts;
+    }
+
+    private static @Nullable ByteSlice endOf(KeyRange range, boolean reverse, Transaction reader) {
+        try (Transaction.RowCursor rows = reader.scan(range, reverse, 1)) {
+            KeyValue row = rows.next();
+            return row == null ? null : row.key();
+        }
+    }
+}
