@@ -98,7 +98,12 @@ final class MetaClient implements ClusterMeta, ClusterClock {
             transferredTo.accumulateAndGet(version, Math::max);
             return ClusterMeta.super.transferSchemaLeases(version);
         }
-        TsoReply reply = channel.ask(new TsoRequest.TransferSchemaLeases(node, version));
+        return transferSchemaLeases(List.of(node), version);
+    }
+
+    @Override
+    public boolean transferSchemaLeases(List<NodeId> nodes, long version) {
+        TsoReply reply = channel.ask(new TsoRequest.TransferSchemaLeases(nodes, version));
         if (reply instanceof TsoReply.OldLeases(List<OldLease> leases)) {
             return leases.isEmpty();
         }

@@ -19,9 +19,11 @@ import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
 import io.quorate.tso.oracle.AgedTimestamp;
 import io.quorate.tso.oracle.LeaderTerm;
+import io.quorate.tso.oracle.ReservedIds;
 import io.quorate.tso.oracle.TimestampAllocator.Allocation;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
@@ -45,6 +47,9 @@ final class OracleLeader {
     /// for at most this long for a node that vanished.
     private static final long LEASE_MILLIS = 4_000;
 
+    /// So many ids are logged ahead; a new leader skips those that are left.
+    private static final int SPARE_IDS = 64;
+
     private static final int CALLERS_MAX = 100_000;
 
     private final Env env;
@@ -54,6 +59,7 @@ final class OracleLeader {
     private final SharedRounds<Boolean> confirmations;
     private final LongAdder timestampsCounter;
     private final AgedTimestamp graceEnd = new AgedTimestamp(ClusterMeta.LEASE_GRACE_NANOS);
+    private final ReservedIds reservedIds = new ReservedIds();
     private final ReentrantLock lock = new ReentrantLock();
 
     /// The raising of the limit that is under way. Guarded by `lock`.
@@ -87,7 +93,7 @@ final class OracleLeader {
     TsoReply handle(TsoRequest request) {
         return switch (request) {
             case TsoRequest.GetTimestamps(int count) -> timestamps(count);
-            case TsoRequest.AllocateIds(int count) -> agree(new MetaCommand.AllocateIds(count));
+            case TsoRequest.AllocateIds(int count) -> ids(count);
             case TsoRequest.RenewSchemaLease(NodeId node, long version) -> {
                 TsoReply now = timestamps(1);
                 if (now instanceof TsoReply.Timestamps(Timestamp first, _)) {
@@ -109,14 +115,31 @@ final class OracleLeader {
             }
             case TsoRequest.ReleaseSchemaLeases(NodeId node, long belowVersion) ->
                     agree(new MetaCommand.ReleaseLeases(node, belowVersion));
-            case TsoRequest.TransferSchemaLeases(NodeId node, long version) ->
-                    agree(new MetaCommand.TransferLeases(node, version));
+            case TsoRequest.TransferSchemaLeases(List<NodeId> nodes, long version) ->
+                    agree(new MetaCommand.TransferLeases(nodes, version));
             case TsoRequest.ChangeNodes(NodeChange change) ->
                     agree(new MetaCommand.ChangeNodes(change));
             case TsoRequest.ReadMap() ->
                     surelyLeads() ? new TsoReply.CurrentMap(directory.map()) : notLeader();
             case TsoRequest.ReadClockHistory() -> clockHistory();
         };
+    }
+
+    /// As with timestamps, only a sure leader answers from memory, so an id is greater than all that were given out before.
+    private TsoReply ids(int count) {
+        long term = replica.term().term();
+        if (!surelyLeads()) {
+            return notLeader();
+        }
+        Long first = reservedIds.take(term, count);
+        if (first != null) {
+            return new TsoReply.Ids(first);
+        }
+        int logged = (int) Math.min((long) count + SPARE_IDS, Integer.MAX_VALUE);
+        TsoReply reply = agree(term, new MetaCommand.AllocateIds(logged));
+        return reply instanceof TsoReply.Ids(long block)
+                ? new TsoReply.Ids(reservedIds.addAndTake(term, block, logged, count))
+                : reply;
     }
 
     /// The history is sampled once a second, so a skew that has just begun is added here.
@@ -240,7 +263,10 @@ final class OracleLeader {
 
     /// Replicates a command and gives its result.
     private TsoReply agree(MetaCommand command) {
-        long leading = replica.term().term();
+        return agree(replica.term().term(), command);
+    }
+
+    private TsoReply agree(long leading, MetaCommand command) {
         if (leading == LeaderTerm.NOT_LEADING) {
             return notLeader();
         }

@@ -34,6 +34,12 @@ public interface ClusterMeta {
         return false;
     }
 
+    /// As [#transferSchemaLeases(long)] in one step for nodes that have each stopped using the versions below `version`. From
+    /// cluster version 3. By default the leases are left to expire.
+    default boolean transferSchemaLeases(List<NodeId> nodes, long version) {
+        return false;
+    }
+
     /// The members of the cluster, as far as this node has heard. They change while it runs.
     List<NodeId> nodes();
 

@@ -31,7 +31,7 @@ public sealed interface MetaCommand {
 
     /// Moves a node's leases below `version` to it, and forbids new ones below. Answered by [MetaResult.OldLeases]. Cluster
     /// version 3.
-    record TransferLeases(NodeId node, long version) implements MetaCommand {}
+    record TransferLeases(List<NodeId> nodes, long version) implements MetaCommand {}
 
     /// Answered by [MetaResult.NodesChanged].
     record ChangeNodes(NodeChange change) implements MetaCommand {}

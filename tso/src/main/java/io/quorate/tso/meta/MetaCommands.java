@@ -55,9 +55,10 @@ public final class MetaCommands {
                 out.putVarInt(node.value());
                 out.putVarLong(belowVersion);
             }
-            case MetaCommand.TransferLeases(NodeId node, long version) -> {
+            case MetaCommand.TransferLeases(List<NodeId> nodes, long version) -> {
                 out.putByte(22);
-                out.putVarInt(node.value());
+                out.putVarInt(nodes.size());
+                nodes.forEach(node -> out.putVarInt(node.value()));
                 out.putVarLong(version);
             }
             case MetaCommand.ChangeNodes(NodeChange change) -> {
@@ -103,13 +104,20 @@ public final class MetaCommands {
                                     in.getVarLong(),
                                     new ClockHistory.Sample(
                                             in.getVarLong(), in.getLong(), in.getBoolean()));
-                    case 22 ->
-                            new MetaCommand.TransferLeases(
-                                    new NodeId(in.getVarInt()), in.getVarLong());
+                    case 22 -> new MetaCommand.TransferLeases(readNodes(in), in.getVarLong());
                     default -> throw new CorruptBytes("no entry of the oracle has kind " + kind);
                 };
         in.expectEnd();
         return command;
+    }
+
+    /// A count, and as many nodes.
+    public static List<NodeId> readNodes(ByteReader in) {
+        List<NodeId> nodes = new ArrayList<>();
+        for (int left = in.getCount(); left > 0; left--) {
+            nodes.add(new NodeId(in.getVarInt()));
+        }
+        return nodes;
     }
 
     static void writeLeases(Collection<Lease> leases, ByteWriter out) {

@@ -79,9 +79,9 @@ final class MetaState {
                 release(node, belowVersion);
                 yield new MetaResult.Released();
             }
-            case MetaCommand.TransferLeases(NodeId node, long version) -> {
+            case MetaCommand.TransferLeases(List<NodeId> nodes, long version) -> {
                 minimumVersion = Math.max(minimumVersion, version);
-                transfer(node, version);
+                nodes.forEach(node -> transfer(node, version));
                 yield new MetaResult.OldLeases(leasesBelow(version));
             }
             case MetaCommand.ChangeNodes(NodeChange change) -> {

@@ -2,6 +2,7 @@ package io.quorate.tso.rpc;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.nodes.NodeChange;
+import java.util.List;
 
 /// What a node asks the oracle's leader. All may be asked again when no answer came: at worst
 /// timestamps and ids are left out.
@@ -23,7 +24,7 @@ public sealed interface TsoRequest {
     record ReleaseSchemaLeases(NodeId node, long belowVersion) implements TsoRequest {}
 
     /// Answered by [TsoReply.OldLeases]. Cluster version 3.
-    record TransferSchemaLeases(NodeId node, long version) implements TsoRequest {}
+    record TransferSchemaLeases(List<NodeId> nodes, long version) implements TsoRequest {}
 
     /// Answered by [TsoReply.NodesChanged].
     record ChangeNodes(NodeChange change) implements TsoRequest {}

@@ -10,6 +10,7 @@ import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.meta.MetaCommands;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
 import java.util.ArrayList;
@@ -60,9 +61,10 @@ public final class TsoService {
                 }
                 case TsoRequest.ReadMap() -> out.putByte(7);
                 case TsoRequest.ReadClockHistory() -> out.putByte(20);
-                case TsoRequest.TransferSchemaLeases(NodeId node, long version) -> {
+                case TsoRequest.TransferSchemaLeases(List<NodeId> nodes, long version) -> {
                     out.putByte(22);
-                    out.putVarInt(node.value());
+                    out.putVarInt(nodes.size());
+                    nodes.forEach(node -> out.putVarInt(node.value()));
                     out.putVarLong(version);
                 }
             }
@@ -81,7 +83,9 @@ public final class TsoService {
                 case 6 -> new TsoRequest.ChangeNodes(NodeChange.read(in));
                 case 7 -> new TsoRequest.ReadMap();
                 case 20 -> new TsoRequest.ReadClockHistory();
-                case 22 -> new TsoRequest.TransferSchemaLeases(readNode(in), in.getVarLong());
+                case 22 ->
+                        new TsoRequest.TransferSchemaLeases(
+                                MetaCommands.readNodes(in), in.getVarLong());
                 default -> throw new CorruptBytes("no request to the oracle has kind " + kind);
             };
         }

@@ -124,13 +124,13 @@ class MetaStateMachineTest {
         apply(new MetaCommand.GrantLease(NODE_1, 4, Timestamp.of(200, 0)));
         apply(new MetaCommand.GrantLease(NODE_1, 5, Timestamp.of(150, 0)));
         apply(new MetaCommand.GrantLease(NODE_2, 4, Timestamp.of(100, 0)));
-        assertThat(apply(new MetaCommand.TransferLeases(NODE_1, 5)))
+        assertThat(apply(new MetaCommand.TransferLeases(List.of(NODE_1), 5)))
                 .isEqualTo(
                         new MetaResult.OldLeases(
                                 List.of(new OldLease(NODE_2, 4, Timestamp.of(100, 0)))));
         assertThat(apply(new MetaCommand.GrantLease(NODE_2, 4, Timestamp.of(300, 0))))
                 .isEqualTo(new MetaResult.LeaseRefused(5));
-        assertThat(apply(new MetaCommand.TransferLeases(NODE_2, 5)))
+        assertThat(apply(new MetaCommand.TransferLeases(List.of(NODE_2), 5)))
                 .isEqualTo(new MetaResult.OldLeases(List.of()));
         assertThat(raise(6, 50))
                 .containsExactly(

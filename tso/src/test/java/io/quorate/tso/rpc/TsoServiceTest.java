@@ -26,7 +26,7 @@ class TsoServiceTest {
                         new TsoRequest.RenewSchemaLease(NODE, 77),
                         new TsoRequest.RaiseMinimumSchemaVersion(78),
                         new TsoRequest.ReleaseSchemaLeases(NODE, 79),
-                        new TsoRequest.TransferSchemaLeases(NODE, 80));
+                        new TsoRequest.TransferSchemaLeases(List.of(NODE), 80));
         all.forEach(request -> assertSame(TsoService.service().requests(), request));
     }
 

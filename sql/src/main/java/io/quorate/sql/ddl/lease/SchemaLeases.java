@@ -3,16 +3,19 @@ package io.quorate.sql.ddl.lease;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +44,7 @@ public final class SchemaLeases {
     private final ReentrantLock lock = new ReentrantLock();
     private final TreeMap<Long, Timestamp> leases = new TreeMap<>(); // guarded by lock
     private final Map<SchemaPin, Commit> commits = new LinkedHashMap<>(); // guarded by lock
+    private long droppedBelow; // guarded by lock
     private volatile @Nullable Catalog current;
 
     /// No node has, nor ever gets again, a lease on a version below this one.
@@ -89,6 +93,34 @@ public final class SchemaLeases {
     /// Gives up the leases on older versions that no commit needs.
     public void transferOld() {
         update(() -> true);
+    }
+
+    /// As [#transferOld], but a transfer to `version` itself is left to the caller, who makes it for many nodes at once. True if
+    /// this node has given up its leases below `version`.
+    public boolean giveUpBelow(long version) {
+        long release;
+        boolean isGivenUp;
+        lock.lock();
+        try {
+            release = dropUnused();
+            isGivenUp = droppedBelow >= version;
+        } finally {
+            lock.unlock();
+        }
+        if (release > 0 && release != version) {
+            transferTo(release);
+        }
+        return isGivenUp;
+    }
+
+    /// Transfers the leases of nodes that have [given them up][#giveUpBelow]. A failure leaves them to expire.
+    public void transfer(List<NodeId> nodes, long version) {
+        transferTo(
+                version,
+                () ->
+                        nodes.equals(List.of(env.node()))
+                                ? meta.transferSchemaLeases(version)
+                                : meta.transferSchemaLeases(nodes, version));
     }
 
     /// Whether it is known that no node has, nor ever gets again, a lease below the version.
@@ -244,17 +276,22 @@ public final class SchemaLeases {
             return 0;
         }
         leases.headMap(oldest).clear();
+        droppedBelow = Math.max(droppedBelow, oldest);
         return oldest;
     }
 
-    /// Runs after commits, which must not be reported as failed because of it.
     private void transferTo(long version) {
+        transfer(List.of(env.node()), version);
+    }
+
+    /// Runs after commits, which must not be reported as failed because of it.
+    private void transferTo(long version, BooleanSupplier request) {
         try {
             Cancellation.seeThrough(
                     env,
                     "transfer-leases",
                     () -> {
-                        if (meta.transferSchemaLeases(version)) {
+                        if (request.getAsBoolean()) {
                             noteEveryoneAt(version);
                         }
                     });

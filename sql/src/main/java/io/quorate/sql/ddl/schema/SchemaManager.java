@@ -30,7 +30,9 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +53,13 @@ public final class SchemaManager {
 
     private static final int LEASE_TRIES = 3;
 
-    /// Nodes of earlier releases answer an announcement with true as soon as they have the version themselves.
-    private static final int EVERYONE_CLUSTER_VERSION = 3;
+    private static final int DELEGATING_CLUSTER_VERSION = 3;
 
     static final Service<Long, Boolean> CHANGED =
             new Service<>("schema-changed", new LongCodec(), new BooleanCodec());
+
+    private static final Service<Long, Boolean> CHANGED_DELEGATING =
+            new Service<>("schema-changed-delegating", new LongCodec(), new BooleanCodec());
 
     private final Env env;
     private final TransactionManager transactions;
@@ -90,6 +94,7 @@ public final class SchemaManager {
     /// Serves the other nodes' announcements and keeps the lease alive from now on.
     public void start() {
         env.network().serve(CHANGED, (_, version) -> learn(version));
+        env.network().serve(CHANGED_DELEGATING, (_, version) -> learnDelegating(version));
         env.tasks().start("schema-lease", this::keepLease);
     }
 
@@ -149,7 +154,9 @@ public final class SchemaManager {
     /// @param known an earlier version, so that only the differences are read
     public Catalog catalogAt(Transaction transaction, @Nullable Catalog known) {
         Catalog loaded = store.load(transaction, known);
-        adopt(loaded);
+        if (installIfNewer(loaded)) {
+            leases.transferOld();
+        }
         Catalog now = catalog();
         return now.version() == loaded.version() ? now : loaded;
     }
@@ -248,46 +255,79 @@ public final class SchemaManager {
         }
     }
 
-    /// Installs a version that was just committed here, and tells the other nodes. All transfer their leases at once, and the
-    /// last one learns from the oracle that everyone has.
+    /// Installs a version that was just committed here, and tells the other nodes. The leases of all that answer in time are
+    /// transferred in one entry of the oracle's log.
     void spread(Catalog committed) {
+        long version = committed.version();
         install(committed);
-        List<Promise<Boolean>> answers = new ArrayList<>();
+        Map<NodeId, Promise<Boolean>> answers = new LinkedHashMap<>();
         for (NodeId node : meta.nodes()) {
             if (!node.equals(env.node())) {
                 Promise<Boolean> answer = new Promise<>();
-                answers.add(answer);
-                env.tasks()
-                        .start(
-                                "announce-schema",
-                                () -> {
-                                    tell(node, committed.version());
-                                    answer.complete(true);
-                                });
+                answers.put(node, answer);
+                env.tasks().start("announce-schema", () -> tell(node, version, answer));
             }
         }
-        leases.transferOld();
+        List<NodeId> ready = new ArrayList<>();
+        if (leases.giveUpBelow(version)) {
+            ready.add(env.node());
+        }
         long deadline = env.clock().nanos() + NOTIFY_NANOS;
-        answers.forEach(answer -> answer.await(env, Math.max(0, deadline - env.clock().nanos())));
-    }
-
-    private void tell(NodeId node, long version) {
-        boolean isTrusted = env.clusterVersion() >= EVERYONE_CLUSTER_VERSION;
-        if (env.network().call(node, CHANGED, version, CALL_NANOS)
-                        instanceof CallResult.Answered<Boolean>(Boolean isEveryoneAt)
-                && isEveryoneAt
-                && isTrusted) {
-            leases.noteEveryoneAt(version);
+        answers.forEach((node, answer) -> {
+            answer.await(env, Math.max(0, deadline - env.clock().nanos()));
+            answer.complete(false);
+            if (Boolean.TRUE.equals(answer.peek())) {
+                ready.add(node);
+            }
+        });
+        if (!ready.isEmpty()) {
+            leases.transfer(ready, version);
         }
     }
 
-    /// Loads `version` unless this node has it. True if it then knows that no node has a lease below it.
+    /// @param answer whether the node leaves the transfer of its leases to this one; completed already if it is too late
+    private void tell(NodeId node, long version, Promise<Boolean> answer) {
+        boolean delegates = env.clusterVersion() >= DELEGATING_CLUSTER_VERSION;
+        boolean isLeftHere =
+                env.network()
+                                        .call(
+                                                node,
+                                                delegates ? CHANGED_DELEGATING : CHANGED,
+                                                version,
+                                                CALL_NANOS)
+                                instanceof CallResult.Answered<Boolean>(Boolean hasGivenUp)
+                        && hasGivenUp
+                        && delegates;
+        answer.complete(isLeftHere);
+        if (isLeftHere && !Boolean.TRUE.equals(answer.peek())) {
+            leases.transfer(List.of(node), version);
+        }
+    }
+
+    /// Loads `version` unless this node has it; false if that failed.
     private boolean learn(long version) {
+        boolean isLoaded = load(version);
+        leases.transferOld();
+        return isLoaded;
+    }
+
+    /// As [#learn], but the caller is to transfer this node's leases if the answer is true.
+    private boolean learnDelegating(long version) {
+        return load(version) && leases.giveUpBelow(version);
+    }
+
+    /// Leaves the old leases as they are.
+    private boolean load(long version) {
         try {
             if (catalog().version() < version) {
-                reload();
+                Transaction transaction = begin(true);
+                try {
+                    installIfNewer(store.load(transaction, leases.current()));
+                } finally {
+                    transaction.rollback();
+                }
             }
-            return leases.isEveryoneAt(version);
+            return true;
         } catch (QuorateException unreachable) {
             log.debug("schema not loaded reason=\"{}\"", unreachable.message());
             return false;
@@ -336,15 +376,16 @@ public final class SchemaManager {
         }
     }
 
-    private void adopt(Catalog committed) {
+    private boolean installIfNewer(Catalog committed) {
         Catalog known = leases.current();
-        if (known == null || committed.version() > known.version()) {
-            if (known == null || !leases.isLeased(known)) {
-                leases.renew(committed.version());
-            }
-            install(committed);
-            leases.transferOld();
+        if (known != null && committed.version() <= known.version()) {
+            return false;
         }
+        if (known == null || !leases.isLeased(known)) {
+            leases.renew(committed.version());
+        }
+        install(committed);
+        return true;
     }
 
     private void install(Catalog committed) {

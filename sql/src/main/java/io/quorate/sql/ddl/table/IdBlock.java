@@ -3,7 +3,7 @@ package io.quorate.sql.ddl.table;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.function.LongSupplier;
 
-/// The ids of one statement. Each request to the oracle is a replicated write, so it asks once for all that it expects to
+/// The ids of one statement. Each request to the oracle is a round trip, so it asks once for all that it expects to
 /// need, and then for one at a time.
 public final class IdBlock implements LongSupplier {
     private final ClusterMeta meta;

@@ -8,17 +8,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The Raft entries of a migration's statements, on three nodes. A schema version takes one for its commit and one
-/// for each node's lease; a statement takes one for its ids.
+/// for all nodes' leases. Ids are logged ahead.
 final class SchemaChangeWritesTest {
     @Test
-    void aVersionCostsOneOracleWriteForEachNode() {
+    void aVersionCostsOneOracleWrite() {
         Map<String, Long> limits = new LinkedHashMap<>();
         limits.put(
                 "CREATE TABLE t# (id serial PRIMARY KEY, code text UNIQUE, n int CHECK (n > 0), up int)",
-                5L);
-        limits.put("CREATE INDEX ON t# (up)", 9L);
-        limits.put("ALTER TABLE t# ADD FOREIGN KEY (up) REFERENCES t0", 9L);
-        limits.put("COMMENT ON TABLE t# IS 'one'", 4L);
+                2L);
+        limits.put("CREATE INDEX ON t# (up)", 4L);
+        limits.put("ALTER TABLE t# ADD FOREIGN KEY (up) REFERENCES t0", 4L);
+        limits.put("COMMENT ON TABLE t# IS 'one'", 2L);
         Map<String, Long> least = new LinkedHashMap<>();
         try (Scenario scenario = new Scenario()) {
             Scenario.Connection connection = scenario.connect(1);
