@@ -13,6 +13,12 @@
 \dd public.*
 \dn+ sales
 \dx
+\df public.(feeling_like|tickets|rename_customer|longer)
+\da public.*
+\sf sales.taxed
+\sf feeling_like
+SELECT oid::regprocedure::text, proowner::regrole, proacl, obj_description(oid, 'pg_proc') FROM pg_proc
+WHERE oid >= 16384 AND prolang <> 13 ORDER BY 1;
 SELECT oid::regtype::text, typowner::regrole, typacl, obj_description(oid, 'pg_type') FROM pg_type
 WHERE typtype IN ('e', 'd') AND oid >= 16384 ORDER BY 1;
 SELECT enumlabel FROM pg_enum ORDER BY enumsortorder;

@@ -95,6 +95,23 @@ CREATE UNIQUE INDEX ON totals (email);
 CREATE MATERIALIZED VIEW a_total AS SELECT sum(purchases) AS all_purchases FROM totals;
 CREATE MATERIALIZED VIEW not_yet AS SELECT id FROM customer WITH NO DATA;
 
+CREATE FUNCTION sales.taxed(amount numeric, rate numeric DEFAULT 0.2) RETURNS numeric IMMUTABLE STRICT RETURN amount * (1.0 + rate);
+CREATE FUNCTION feeling_like(mood DEFAULT 'ok', VARIADIC "Not" bigint[] DEFAULT '{}') RETURNS SETOF customer STABLE ROWS 5
+    SECURITY DEFINER SET search_path = public, "Odd Name" SET work_mem = '2MB'
+    LANGUAGE sql AS $$ SELECT * FROM customer WHERE feeling = $1 AND id <> ALL ("Not") $$;
+CREATE FUNCTION tickets(n int) RETURNS TABLE (number bigint, state mood) BEGIN ATOMIC SELECT currval('ticket') + id, 'ok'::mood FROM customer LIMIT n; END;
+CREATE PROCEDURE rename_customer(who bigint, INOUT called text) BEGIN ATOMIC UPDATE customer SET name = lower(called) WHERE id = who RETURNING name; END;
+CREATE FUNCTION longer(text, text) RETURNS text STRICT LANGUAGE sql AS 'SELECT CASE WHEN length($2) > length($1) THEN $2 ELSE $1 END';
+CREATE AGGREGATE longest(text) (SFUNC = longer, STYPE = text, FINALFUNC = upper, INITCOND = '');
+CREATE TABLE price (net numeric CHECK (sales.taxed(net) < 100), gross numeric DEFAULT sales.taxed(1, rate => 0.5));
+CREATE INDEX ON price (sales.taxed(net));
+INSERT INTO price (net) VALUES (10);
+CREATE VIEW longest_email AS SELECT longest(f.email ORDER BY f.id) AS email FROM feeling_like() f;
+COMMENT ON FUNCTION sales.taxed IS 'with tax';
+ALTER PROCEDURE rename_customer OWNER TO dump_owner;
+REVOKE EXECUTE ON FUNCTION tickets FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION tickets TO dump_reader;
+
 COMMENT ON SCHEMA sales IS 'what we sell';
 COMMENT ON TABLE customer IS 'who''s buying';
 COMMENT ON COLUMN customer.name IS 'as printed';

@@ -1,6 +1,8 @@
 package io.quorate.sql.stored;
 
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -19,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The objects that a stored expression or query depends on, read from the ids in its bound form.
@@ -54,6 +57,15 @@ public final class Dependencies {
 
     public static Set<Target> of(StoredQuery query, Schema schema) {
         return of(query, schema, query.isBound());
+    }
+
+    /// Whether a default, check, generated column or index of a table calls a user's function.
+    public static boolean callRoutine(TableDescriptor table, Schema schema) {
+        return Stream.concat(
+                        table.columns().stream().map(ColumnDescriptor::defaultSql),
+                        table.checks().stream().map(CheckDescriptor::expressionSql))
+                .flatMap(expression -> of(expression, schema).stream())
+                .anyMatch(target -> schema.routine(target.oid()) != null);
     }
 
     /// What the ids in a statement of a routine's body refer to.

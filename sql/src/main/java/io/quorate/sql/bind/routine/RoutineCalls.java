@@ -114,7 +114,9 @@ public final class RoutineCalls {
             // The call checks then.
             binding.calls(routine, isNamed);
         }
-        return Errors.at(call.position(), () -> found(routine, match, written, arguments));
+        return Errors.at(
+                call.position(),
+                () -> binding.completingCall(() -> found(routine, match, written, arguments)));
     }
 
     private Overloads.@Nullable Match choose(

@@ -3,6 +3,7 @@ package io.quorate.sql.bind.scope;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
@@ -34,6 +35,9 @@ public final class Binding {
 
     private static final int REPEATED_FACTOR_MAX = 8;
 
+    /// How deep the defaults and domains of routines' parameters may call further routines.
+    private static final int CALL_DEPTH_MAX = 100;
+
     private final Functions functions;
     private final BindContext context;
     private final ParameterTypes parameters;
@@ -48,6 +52,7 @@ public final class Binding {
     private List<StoredQuery.Source> sources = List.of();
     private @Nullable Resolution resolution;
     private int commonTables;
+    private int callDepth;
     private long writtenExpressions;
     private long expressions;
     private boolean exposesRowKeys;
@@ -177,6 +182,22 @@ public final class Binding {
     public boolean findsRoutinesAt(Place place) {
         return !readsStoredQuery()
                 && (bindsNewDefinition || !place.isDefinition() || place == Place.TRANSFORM);
+    }
+
+    /// Binds what a call adds to its arguments. That may call the same routine again, without end: 54001.
+    public <T> T completingCall(Supplier<T> work) {
+        Binding statement = statement();
+        if (statement.callDepth >= CALL_DEPTH_MAX) {
+            throw new QuorateException(
+                            ErrorCode.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
+                    .withDetail("The default or the domain of a parameter calls its own function.");
+        }
+        statement.callDepth++;
+        try {
+            return work.get();
+        } finally {
+            statement.callDepth--;
+        }
     }
 
     /// Notes that the statement calls a user's routine.

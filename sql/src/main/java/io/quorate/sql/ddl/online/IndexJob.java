@@ -172,7 +172,10 @@ final class IndexJob {
         try (backfill) {
             while (backfill != null && isCurrent(table, schemas.catalog())) {
                 locks.requireHeld();
-                OnlineBackfill.Outcome outcome = backfill.advance();
+                OnlineBackfill.Outcome outcome =
+                        backfill.callsRoutine()
+                                ? session.commitStep(backfill::advance)
+                                : backfill.advance();
                 report(IndexProgress.SCANNING, backfill.rowsDone());
                 if (outcome == OnlineBackfill.Outcome.DONE) {
                     return true;

@@ -18,7 +18,7 @@ final class IndexedRows {
     private final Consumer<@Nullable Object[]> hiddenColumns;
     private final Backfill errors;
 
-    /// Needs the session's transaction only while it is constructed.
+    /// Needs a transaction of the session while it is constructed, and later for users' functions.
     IndexedRows(TableDescriptor table, IndexDescriptor index, DdlSession session) {
         this.index = index;
         rows = new TableRows(table);

@@ -13,6 +13,7 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.exec.load.EntrySorter;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows.IndexEntry;
+import io.quorate.sql.stored.Dependencies;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ final class OnlineBackfill implements AutoCloseable {
     private final KeyRange range;
     private final ByteSlice end;
     private final long batchRows;
+    private final boolean callsRoutine;
     private @Nullable Batch batch;
 
     /// Includes the rows that are left to `repair`.
@@ -54,7 +56,7 @@ final class OnlineBackfill implements AutoCloseable {
         DONE
     }
 
-    /// Needs the session's transaction only while it is constructed.
+    /// Needs a transaction of the session while it is constructed, and if it [#callsRoutine] in each step.
     ///
     /// @param rowsTotal about how many the table has
     OnlineBackfill(
@@ -71,6 +73,12 @@ final class OnlineBackfill implements AutoCloseable {
         range = Keys.ofIndex(table, table.primary());
         end = Check.present(range.end(), "an index has an end");
         batchRows = Math.max(BATCH_ROWS_MIN, rowsTotal / BATCHES + 1);
+        callsRoutine = Dependencies.callRoutine(table, session.changes().known());
+    }
+
+    /// Whether an expression of the table calls a user's function.
+    boolean callsRoutine() {
+        return callsRoutine;
     }
 
     long rowsDone() {

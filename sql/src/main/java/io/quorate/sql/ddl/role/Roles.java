@@ -27,7 +27,6 @@ public final class Roles {
     private Roles() {}
 
     /// Runs any but ALTER ROLE … SET, and returns the command tag.
-    ///
     public static String run(RoleStatement statement, OwnedDrops drops, DdlSession session) {
         // What the role may do is read after the wait for other changes.
         session.changes().known();

@@ -36,6 +36,7 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.stored.Dependencies;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
@@ -467,7 +468,7 @@ public final class SchemaTransaction {
     }
 
     /// Whether rows may be loaded into a table outside this transaction: nobody else can see them before it commits, and
-    /// it has not touched the table's keys itself.
+    /// it has not touched the table's keys itself, nor could a function of the table do so.
     public boolean allowsLoadInto(TableDescriptor table) {
         boolean isUnseen =
                 !temporary.has(table)
@@ -477,6 +478,7 @@ public final class SchemaTransaction {
                 && !table.isPartitioned()
                 && table.isCheckedByItself()
                 && !keepsSnapshot
+                && !Dependencies.callRoutine(table, known())
                 && Keys.ofTable(table).stream().noneMatch(transaction::hasTouched);
     }
 

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -76,7 +77,10 @@ final class IntegrityStatements {
                                         new BindContext(
                                                 schema, session.searchPath(), session.format())));
         for (TableDescriptor table : checked(statement, schema)) {
-            check.run(table, revalidation(table, schema).in(execution));
+            Runnable run = () -> check.run(table, revalidation(table, schema).in(execution));
+            RightsDescriptor rights = schema.rights(table.oid());
+            // The functions that the table's owner chose run with the owner's privileges.
+            session.roles().actAs(rights == null ? session.principal().oid() : rights.owner(), run);
         }
         return "ADMIN CHECK TABLE";
     }

@@ -336,20 +336,28 @@ final class SchemaChange implements DdlStatementSession, JobSession {
                                 .computed(
                                         table,
                                         services.binder().generatedOf(table, bindContext())));
-        ExecutionContext context = context(changes().known());
-        RightsDescriptor rights = changes().known().rights(table.oid());
-        if (rights == null || !columns.callRoutine()) {
-            return row -> columns.fill(row, context);
+        ExecutionContext first = context(changes().known());
+        if (!columns.callRoutine()) {
+            return row -> columns.fill(row, first);
         }
+        RightsDescriptor rights = changes().known().rights(table.oid());
         // Whoever rebuilds an index must not lend privileges to the functions that its owner chose.
-        return row ->
-                session.roles()
-                        .asDefiner(
-                                rights.owner(),
-                                () -> {
-                                    columns.fill(row, context);
-                                    return row;
-                                });
+        long role = rights == null ? principal().oid() : rights.owner();
+        ExecutionContext[] context = {first};
+        return row -> {
+            // A concurrent build goes on in later transactions, and a function's statements need
+            // the current one.
+            if (context[0].transaction() != transactions.current()) {
+                context[0] = context(changes().known());
+            }
+            session.roles()
+                    .asDefiner(
+                            role,
+                            () -> {
+                                columns.fill(row, context[0]);
+                                return row;
+                            });
+        };
     }
 
     @Override

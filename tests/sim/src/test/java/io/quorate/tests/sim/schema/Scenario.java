@@ -3,6 +3,7 @@ package io.quorate.tests.sim.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -27,6 +28,11 @@ final class Scenario implements AutoCloseable {
     final SimWorld world = new SimWorld(1);
     private final Engines engines = new Engines();
     private final Cluster cluster = new Cluster(world, engines::start);
+
+    /// Has the nodes run a release that supports these versions. To be called before the first connection.
+    void startAs(VersionRange versions) {
+        cluster.startAs(versions);
+    }
 
     Connection connect(int gateway) {
         return connect(gateway, QuorateSql.DATABASE);
