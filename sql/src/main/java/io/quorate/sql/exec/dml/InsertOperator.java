@@ -40,9 +40,10 @@ public final class InsertOperator extends ChangeOperator {
             }
             return;
         }
-        HeldRows rows = frame().run().hold(input);
+        LateProjections late = LateProjections.of(node.input());
+        HeldRows rows = frame().run().hold(late == null ? input : frame().operator(late.source()));
         for (@Nullable Object[] row : rows) {
-            insert(writer, row);
+            insert(writer, late == null ? row : late.apply(row, frame()));
         }
         rows.close();
     }

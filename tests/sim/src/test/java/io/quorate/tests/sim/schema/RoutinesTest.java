@@ -57,8 +57,9 @@ class RoutinesTest {
                 ALTER TABLE fresh ADD n bigint DEFAULT so_far()\
                 """);
         a.copy("COPY fresh (v) FROM STDIN", "1\n2\n");
-        a.run("INSERT INTO fresh VALUES (3), (4); COMMIT");
-        assertThat(a.query("SELECT * FROM fresh ORDER BY v")).isEqualTo("1|0 2|1 3|2 4|3");
+        a.run(
+                "INSERT INTO fresh VALUES (3), (4); INSERT INTO fresh SELECT v + 4 FROM fresh WHERE v < 3; COMMIT");
+        assertThat(a.query("SELECT * FROM fresh ORDER BY v")).isEqualTo("1|0 2|1 3|2 4|3 5|4 6|5");
     }
 
     @Test
