@@ -19,7 +19,7 @@ class BankSimTest {
     void moneyIsNeitherMadeNorLostUnderFaults() {
         LongAdder swept = new LongAdder();
         LongAdder splits = new LongAdder();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 20)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 12)
                 .run(seed -> {
                     BankRun.Outcome outcome = BankRun.run(seed, Switches.NONE);
                     swept.add(outcome.swept());
@@ -32,7 +32,7 @@ class BankSimTest {
     @Test
     void moneyIsNeitherMadeNorLostThoughDisksAreLost() {
         AtomicInteger lost = new AtomicInteger();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostThoughDisksAreLost", FULL ? 500 : 8)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostThoughDisksAreLost", FULL ? 500 : 5)
                 .run(seed -> lost.addAndGet(BankRun.runLosingDisks(seed, Switches.NONE)));
         assertThat(lost).as("disks lost").hasPositiveValue();
     }

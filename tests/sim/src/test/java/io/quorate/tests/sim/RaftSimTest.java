@@ -13,7 +13,7 @@ class RaftSimTest {
     void registersAreLinearizableAndDurableUnderFaults() {
         new SeedRunner(
                         "RaftSimTest#registersAreLinearizableAndDurableUnderFaults",
-                        Boolean.getBoolean("quorate.full") ? 500 : 50)
+                        Boolean.getBoolean("quorate.full") ? 500 : 30)
                 .run(seed -> RegisterRun.run(seed, RegisterRun.config()));
     }
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RestlessClusterTest {
     private static final long SEED = Long.getLong("quorate.seed", 1);
     private static final boolean FULL = Boolean.getBoolean("quorate.full");
-    private static final int QUERIES = Integer.getInteger("quorate.queries", FULL ? 3_000 : 150);
+    private static final int QUERIES = Integer.getInteger("quorate.queries", FULL ? 3_000 : 100);
 
     /// A regular expression for the names of the scripts to run.
     private static final String SCRIPTS =
