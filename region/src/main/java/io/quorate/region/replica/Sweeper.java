@@ -22,8 +22,8 @@ final class Sweeper {
     /// It rests so many times as long as it works, for the sake of those who wait for answers.
     private static final int REST_SHARE = 4;
 
-    /// After a page that was mostly live, as after a load.
-    private static final int CLEAN_REST_SHARE = 16;
+    /// After a page that was mostly live, as after a load. Where the sweep falls behind, pages cease to be so.
+    private static final int CLEAN_REST_SHARE = 48;
 
     /// A sweep is worth it when that part of a region was written anew, or so many records.
     private static final int GARBAGE_SHARE = 10;
