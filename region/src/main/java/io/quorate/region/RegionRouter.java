@@ -163,6 +163,11 @@ public final class RegionRouter implements RegionClient {
     }
 
     @Override
+    public List<RegionLocation> askLeadersOf(KeyRange range) {
+        return new RegionSurvey(env, finder, cache, this::find).leadersOf(range);
+    }
+
+    @Override
     public void prepareCommit(List<Mutation> mutations, long bytes) {
         if (preSplitter != null) {
             preSplitter.prepare(mutations, bytes);

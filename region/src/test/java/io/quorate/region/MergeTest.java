@@ -7,6 +7,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
@@ -31,6 +32,16 @@ class MergeTest extends ReshapedStores {
         assertThat(regions).isGreaterThan(8);
         run(10);
         assertThat(regionsOn(ONE)).hasSize(regions);
+        assertThat(
+                        cluster.world()
+                                .call(
+                                        env(),
+                                        () ->
+                                                cluster.node(ONE)
+                                                        .router()
+                                                        .askLeadersOf(KeyRange.ALL)))
+                .hasSize(regions)
+                .allMatch(location -> location.leader() != null);
 
         for (RegionDescriptor region : regionsOn(ONE)) {
             send(

@@ -54,6 +54,11 @@ public interface RegionClient {
                 .toList();
     }
 
+    /// As [#describe], without the sizes, which take a scan to measure.
+    default List<RegionLocation> askLeadersOf(KeyRange range) {
+        return locationsOf(range);
+    }
+
     /// Announces a commit, so that regions can be split ahead of a bulk load. Failing to split is no error.
     ///
     /// @param mutations in key order

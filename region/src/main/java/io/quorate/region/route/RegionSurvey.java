@@ -41,10 +41,22 @@ public final class RegionSurvey {
     }
 
     public List<RegionStatus> describe(KeyRange range) {
+        return survey(range, from -> new KeyRange(from, range.end()));
+    }
+
+    /// Each region measures one key only.
+    public List<RegionLocation> leadersOf(KeyRange range) {
+        return survey(range, from -> new KeyRange(from, from.successor())).stream()
+                .map(status -> new RegionLocation(status.region(), status.leader()))
+                .toList();
+    }
+
+    /// @param measured the keys whose size a region tells, given the first
+    private List<RegionStatus> survey(KeyRange range, Function<ByteSlice, KeyRange> measured) {
         List<RegionStatus> found = new ArrayList<>();
         ByteSlice from = range.start();
         while (from != null && range.contains(from)) {
-            KeyRange rest = new KeyRange(from, range.end());
+            KeyRange rest = measured.apply(from);
             RegionLocation route = routes.apply(from);
             RegionStatus status = askReplicas(route, rest);
             if (status.leader() == null) {

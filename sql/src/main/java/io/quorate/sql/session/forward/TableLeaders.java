@@ -6,7 +6,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionLocation;
-import io.quorate.region.api.RegionStatus;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.row.Keys;
@@ -143,8 +142,8 @@ public final class TableLeaders {
                 found =
                         common(
                                 ranges.stream()
-                                        .flatMap(range -> regions.describe(range).stream())
-                                        .map(RegionStatus::leader)
+                                        .flatMap(range -> regions.askLeadersOf(range).stream())
+                                        .map(RegionLocation::leader)
                                         .toList());
             }
             entry.location = found;
