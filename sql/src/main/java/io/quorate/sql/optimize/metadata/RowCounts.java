@@ -86,9 +86,7 @@ public final class RowCounts {
                             node,
                             distinct.slots().stream().map(Nodes.columns(node, 0)::get).toList());
             case Rel.ProjectSet _ -> input(node, 0) * ROWS_PER_SET;
-            case Rel.Filter filter ->
-                    input(node, 0)
-                            * new Selectivity(Selectivities.ofInputs(node)).of(filter.condition());
+            case Rel.Filter filter -> filter(node, filter.condition());
             case Rel.Join join -> join(node, join);
             case Rel.Lateral lateral ->
                     input(node, 0)
@@ -100,6 +98,16 @@ public final class RowCounts {
             case Rel.Scan _, Rel.Sort _, Rel.Limit _ ->
                     throw Check.unreachable("scans and sorts have nodes of their own");
         };
+    }
+
+    private double filter(RelNode node, Expr condition) {
+        double rows = input(node, 0);
+        double selectivity = new Selectivity(Selectivities.ofInputs(node)).of(condition);
+        RankBound rank = RankBound.of(node, condition);
+        return rows
+                * (rank != null && rank.bound() instanceof Expr.Constant
+                        ? Math.min(selectivity, rank.fraction(rows))
+                        : selectivity);
     }
 
     private double join(RelNode node, Rel.Join join) {

@@ -7,8 +7,8 @@ import io.quorate.sql.algebra.SortKey;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Moves the correlated subqueries of a select list above its ORDER BY where a LIMIT follows, so that they run only for the
-/// rows that are returned. Sort keys stay below.
+/// Moves the correlated subqueries and the calls of users' functions in a select list above its ORDER BY where a LIMIT
+/// follows, so that they run only for the rows that are returned. Sort keys stay below.
 final class LateSubqueries {
     private LateSubqueries() {}
 
@@ -70,8 +70,10 @@ final class LateSubqueries {
         return Exprs.any(
                         output,
                         each ->
-                                each instanceof Expr.Subquery subquery
-                                        && !Exprs.slots(subquery).isEmpty())
+                                (each instanceof Expr.Subquery
+                                                || (each instanceof Expr.Call call
+                                                        && call.callee().isUserDefined()))
+                                        && !Exprs.slots(each).isEmpty())
                 && !Exprs.hasSideEffects(output);
     }
 

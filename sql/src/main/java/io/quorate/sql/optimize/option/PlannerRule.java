@@ -60,7 +60,7 @@ public enum PlannerRule {
     MERGE_APPEND,
     /// A window uses and keeps an order, and stops at a bound on its row number or rank.
     WINDOW_ORDER,
-    /// Subqueries in the select list run after ORDER BY and LIMIT.
+    /// Subqueries and users' functions in the select list run after ORDER BY and LIMIT.
     POSTPONE_SUBQUERIES,
     /// A sort below a LIMIT keeps only the rows that will be asked for.
     TOP_ROWS,
