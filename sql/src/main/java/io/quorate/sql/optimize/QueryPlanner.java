@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
 /// Plans the queries of one statement: its source, its subqueries and its lateral joins. Each is optimized by
@@ -140,9 +139,12 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         // deadlock there.
         Rewriter loaded = rewriter.get();
         try {
-            PlanSearch search = new PlanSearch(rules, this);
-            RelNode logical = new ToCalcite(search.cluster(), statistics).convert(query);
-            return search.cheapest(loaded.rewrite(logical), firstRowOnly, builder);
+            return PlanSearch.cheapest(
+                    cluster -> loaded.rewrite(new ToCalcite(cluster, statistics).convert(query)),
+                    firstRowOnly,
+                    rules,
+                    this,
+                    builder);
         } catch (RuntimeException failure) {
             // Calcite wraps what a rule throws, such as a cancellation.
             for (Throwable cause : Throwables.getCausalChain(failure)) {

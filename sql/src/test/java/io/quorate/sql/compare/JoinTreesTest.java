@@ -93,7 +93,10 @@ class JoinTreesTest {
         Statistics sizes =
                 table ->
                         new Chance(number, table.name().hashCode())
-                                .oneOf(List.of(10, 1_000, 1_000, 20_000));
+                                .oneOf(
+                                        List.of(
+                                                10, 10, 1_000, 1_000, 1_000, 20_000, 20_000,
+                                                5_000_000));
         return new QuorateSource(node.engine(new Planner(sizes, rules)));
     }
 }

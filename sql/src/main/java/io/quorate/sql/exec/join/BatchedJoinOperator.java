@@ -82,10 +82,11 @@ public final class BatchedJoinOperator implements Operator {
 
     @Override
     public void expect(int rows) {
-        left.expect(rows);
         expectedRows = rows;
         double matchesPerRow = Math.max(1, node.rows() / node.left().rows());
-        batchRows = Math.clamp((long) Math.ceil(rows / matchesPerRow), 1, FIRST_BATCH_ROWS);
+        int leftRows = Math.max(1, (int) Math.ceil(rows / matchesPerRow));
+        left.expect(leftRows);
+        batchRows = Math.min(leftRows, FIRST_BATCH_ROWS);
     }
 
     @Override

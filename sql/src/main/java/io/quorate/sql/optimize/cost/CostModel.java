@@ -19,6 +19,12 @@ public final class CostModel {
     /// Rows read for one key of a lookup join. Keys are sent in batches, so they need no round trip each.
     private static final double PROBE_ROWS = 14;
 
+    /// Rows read for one more range of a lookup join, which takes about as long as scanning and hashing 70 rows. The first
+    /// ranges are not charged with it: they bound the work, whereas a scan grows with its table after ANALYZE.
+    private static final double RANGE_ROWS = 150;
+
+    private static final double UNCHARGED_RANGES = 512;
+
     private static final double EXPRESSION_CPU = 0.05;
     private static final double HASH_BUILD_CPU = 1;
     private static final double HASH_PROBE_CPU = 0.4;
@@ -32,6 +38,18 @@ public final class CostModel {
 
     /// Regions aggregate and rank column vectors, which is cheaper than processing rows at the gateway.
     private static final double PUSHDOWN_CPU = 0.1;
+
+    /// What stages must save before they are worth their tasks and files. A grouping over a join breaks even at about a
+    /// million rows.
+    public static final Cost STAGES_START = Cost.ofCpu(1_500_000);
+
+    /// Plans are cached, so they assume the smallest cluster that survives a failure.
+    private static final double NODES = 3;
+
+    private static final double TASKS = 2 * NODES;
+
+    /// The columns of a row between stages.
+    private static final int SHUFFLED_COLUMNS = 4;
 
     private CostModel() {}
 
@@ -62,10 +80,11 @@ public final class CostModel {
     /// @param scan the cost of the path for one outer row
     public static Cost lookupJoin(AccessPath path, Cost scan, double outerRows) {
         if (!path.isPoint()) {
+            double charged = Math.max(0, outerRows - UNCHARGED_RANGES);
             // Batches share the round trips that fetch rows.
             return new Cost(scan.rows(), 0, 1, scan.bytes())
                     .multiplyBy(outerRows)
-                    .plus(new Cost(0, 0, scan.roundTrips() - 1, 0));
+                    .plus(new Cost(charged * RANGE_ROWS, 0, scan.roundTrips() - 1, 0));
         }
         return new Cost(scan.rows() + PROBE_ROWS * path.seeks(), 0, 0, scan.bytes())
                 .multiplyBy(outerRows)
@@ -126,6 +145,32 @@ public final class CostModel {
     /// A filter, projection or other operator that handles one row at a time.
     public static Cost pipelined(double rows) {
         return Cost.ofCpu(rows * EXPRESSION_CPU);
+    }
+
+    public static Cost gatherStages(double rows) {
+        return STAGES_START.plus(shuffle(rows));
+    }
+
+    /// Rows that one node writes to a file, and another fetches.
+    public static Cost shuffle(double rows) {
+        return new Cost(0, 0, 0, 2 * rows * rowBytes(SHUFFLED_COLUMNS));
+    }
+
+    /// An operator and the shuffle of its input, shared by all nodes.
+    public static Cost inTasks(Cost atGateway, double shuffledRows) {
+        return atGateway.plus(shuffle(shuffledRows)).multiplyBy(1 / NODES);
+    }
+
+    /// @param broadcasts whether every task may get all build rows, so that the probe rows stay where they are
+    public static Cost stagedJoin(
+            Cost atGateway, double probeRows, double buildRows, boolean broadcasts) {
+        double shuffled = probeRows + buildRows;
+        return inTasks(atGateway, broadcasts ? Math.min(shuffled, TASKS * buildRows) : shuffled);
+    }
+
+    /// Each task groups its own rows first.
+    public static Cost stagedAggregate(Cost atGateway, double rows, double groups) {
+        return inTasks(atGateway, Math.min(rows, TASKS * groups));
     }
 
     /// The cost of planning a statement over so many tables.

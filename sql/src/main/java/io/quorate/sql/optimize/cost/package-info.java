@@ -1,5 +1,5 @@
-/// The cost model. It chooses access paths, join orders and algorithms and sorts, and between a generic and a custom plan.
-/// Distribution is chosen by row counts instead.
+/// The cost model. It chooses access paths, join orders and algorithms, sorts and stages, and between a generic and a
+/// custom plan.
 @NullMarked
 package io.quorate.sql.optimize.cost;
 

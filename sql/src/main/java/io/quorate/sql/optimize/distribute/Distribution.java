@@ -3,6 +3,7 @@ package io.quorate.sql.optimize.distribute;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.function.PortableAccumulator;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.plan.Fragment.Output;
@@ -16,8 +17,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what of a plan several nodes can carry out together: joins by hash of tables, and what stands over
-/// them. Each step is looked at once what is below it is planned.
+/// Decides which parts of a plan can run in stages: hash joins of tables, and what stands over them.
 public final class Distribution {
     private final RegionPushdown pushdown;
     private final StageChoice choice;
@@ -27,14 +27,19 @@ public final class Distribution {
         this.choice = choice;
     }
 
-    /// The step, spread over the nodes if that is possible and worth it.
+    /// Whether the search is to choose stages by their cost.
+    public boolean isByCost() {
+        return choice == StageChoice.AUTO;
+    }
+
+    /// The step in stages if the session asks for them everywhere, and it has a hash join.
     public PlanNode spread(PlanNode node) {
-        if (choice == StageChoice.OFF
-                || node instanceof PlanNode.Staged
-                || joinedRows(node) < choice.rowsMin()) {
-            return node;
-        }
-        PlanNode part = part(node);
+        return choice == StageChoice.ON && hasJoin(node) ? staged(node) : node;
+    }
+
+    /// The step in stages, unless it has to run at the gateway.
+    public PlanNode staged(PlanNode node) {
+        PlanNode part = node instanceof PlanNode.Staged ? null : part(node);
         return part == null ? node : new PlanNode.Staged(part, node.rows());
     }
 
@@ -62,18 +67,12 @@ public final class Distribution {
         };
     }
 
-    /// What the largest join takes in; -1 where there is none.
-    private static double joinedRows(PlanNode node) {
+    private static boolean hasJoin(PlanNode node) {
         return switch (node) {
-            case PlanNode.Staged _ -> Double.MAX_VALUE;
-            case PlanNode.HashJoin join ->
-                    Math.max(
-                            join.left().rows() + join.right().rows(),
-                            Math.max(joinedRows(join.left()), joinedRows(join.right())));
-            case PlanNode.Aggregate aggregate -> joinedRows(aggregate.input());
-            case PlanNode.Project project -> joinedRows(project.input());
-            case PlanNode.Filter filter -> joinedRows(filter.input());
-            default -> -1;
+            case PlanNode.Staged _, PlanNode.HashJoin _ -> true;
+            case PlanNode.Aggregate _, PlanNode.Project _, PlanNode.Filter _ ->
+                    hasJoin(node.inputs().getFirst());
+            default -> false;
         };
     }
 
@@ -104,7 +103,8 @@ public final class Distribution {
                 yield input == null
                                 || !aggregate.sets().isPlain()
                                 || !arePortable(aggregate.groups())
-                                || !aggregate.calls().stream().allMatch(Distribution::isPortable)
+                                || !aggregate.calls().stream()
+                                        .allMatch(each -> isPortable(each.call()))
                         ? null
                         : new PlanNode.Aggregate(
                                 input,
@@ -183,7 +183,7 @@ public final class Distribution {
     }
 
     /// Values between stages say what they are, but not of what.
-    private static boolean isPortable(SqlType type) {
+    public static boolean isPortable(SqlType type) {
         return Pushdown.isPortable(type) && type.kind() != TypeKind.ARRAY;
     }
 
@@ -191,14 +191,18 @@ public final class Distribution {
         return all.stream().allMatch(Distribution::isPortable);
     }
 
-    /// Whether a column can travel was asked where it is read; one that is not read is NULL.
     private static boolean isPortable(Scalar computed) {
-        if (computed.expr() instanceof Expr.ColumnRef) {
+        return isPortable(computed.expr());
+    }
+
+    /// Whether a column can travel was asked where it is read; one that is not read is NULL.
+    public static boolean isPortable(Expr computed) {
+        if (computed instanceof Expr.ColumnRef) {
             return true;
         }
         Expr expr =
                 Exprs.rewrite(
-                        computed.expr(),
+                        computed,
                         each ->
                                 each instanceof Expr.Parameter parameter
                                         ? new Expr.Constant(null, parameter.type())
@@ -208,13 +212,16 @@ public final class Distribution {
                 && !Exprs.any(expr, each -> each instanceof Expr.Correlated);
     }
 
-    private static boolean isPortable(PlanNode.GroupedCall grouped) {
-        AggregateCall call = grouped.call();
-        Scalar filter = grouped.filter();
+    public static boolean isPortable(Rel.Aggregate aggregate) {
+        return aggregate.sets().isPlain()
+                && aggregate.groups().stream().allMatch(Distribution::isPortable)
+                && aggregate.calls().stream().allMatch(Distribution::isPortable);
+    }
+
+    private static boolean isPortable(AggregateCall call) {
         return PortableAccumulator.isMadeBy(call.resolved())
                 && call.order().isEmpty()
                 && isPortable(call.type())
-                && arePortable(grouped.arguments())
-                && (filter == null || isPortable(filter));
+                && call.children().stream().allMatch(Distribution::isPortable);
     }
 }

@@ -114,7 +114,8 @@ public final class KeyPushdown {
                         ? substituted(conjunct, aggregate.groups())
                         : null;
             }
-            case Rel.Filter _ -> passes = true;
+            // The filter may guard an expression that can fail.
+            case Rel.Filter _ -> passes = column >= 0;
             case Rel.SetOperation operation ->
                     passes =
                             column >= 0

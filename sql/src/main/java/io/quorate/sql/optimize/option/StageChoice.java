@@ -2,21 +2,10 @@ package io.quorate.sql.optimize.option;
 
 /// Which parts of plans several nodes carry out together.
 public enum StageChoice {
-    /// Joins of so many rows that it pays.
-    AUTO(1_000_000),
-    /// All that can be.
-    ON(0),
+    /// Those for which it is cheaper.
+    AUTO,
+    /// All hash joins that can be, whatever it costs.
+    ON,
     /// None.
-    OFF(Double.POSITIVE_INFINITY);
-
-    private final double rowsMin;
-
-    StageChoice(double rowsMin) {
-        this.rowsMin = rowsMin;
-    }
-
-    /// How many rows the sides of a join must have together.
-    public double rowsMin() {
-        return rowsMin;
-    }
+    OFF
 }

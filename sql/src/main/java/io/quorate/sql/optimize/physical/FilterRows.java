@@ -3,10 +3,12 @@ package io.quorate.sql.optimize.physical;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.plan.PlanNode;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
 
 /// A filter at the gateway.
 record FilterRows(RelNode node, Expr condition) implements PhysicalOperator {
@@ -23,6 +25,13 @@ record FilterRows(RelNode node, Expr condition) implements PhysicalOperator {
     @Override
     public Cost cost(Requirement required) {
         return CostModel.pipelined(Metadata.rows(node.getInput(0)) * required.fraction());
+    }
+
+    @Override
+    public @Nullable Cost stagedCost() {
+        return Distribution.isPortable(condition)
+                ? CostModel.inTasks(cost(Requirement.NONE), 0)
+                : null;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.AggregateCall.Order;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
@@ -49,6 +50,16 @@ record HashAggregate(RelNode node, Rel.Aggregate aggregate) implements PhysicalO
         return aggregate.groups().isEmpty()
                 ? CostModel.accumulating(rows)
                 : CostModel.hashing(rows * aggregate.sets().sets().size());
+    }
+
+    @Override
+    public @Nullable Cost stagedCost() {
+        return Distribution.isPortable(aggregate)
+                ? CostModel.stagedAggregate(
+                        cost(Requirement.NONE),
+                        Metadata.rows(node.getInput(0)),
+                        Metadata.rows(node))
+                : null;
     }
 
     @Override

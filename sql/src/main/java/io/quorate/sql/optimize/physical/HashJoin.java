@@ -2,8 +2,10 @@ package io.quorate.sql.optimize.physical;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.metadata.Equality;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.range.Slots;
@@ -78,6 +80,18 @@ record HashJoin(JoinSides sides, List<Key> keys, List<Expr> residual) implements
                         ? CostModel.nestedLoop(outerRows, innerRows)
                         : CostModel.hashJoin(outerRows, innerRows);
         return sides.isSwapped() ? cost.multiplyBy(SWAP_PENALTY) : cost;
+    }
+
+    @Override
+    public @Nullable Cost stagedCost() {
+        boolean broadcasts = sides.kind() != JoinKind.RIGHT && sides.kind() != JoinKind.FULL;
+        return !keys.isEmpty() && sides.conjuncts().stream().allMatch(Distribution::isPortable)
+                ? CostModel.stagedJoin(
+                        cost(Requirement.NONE),
+                        Metadata.rows(sides.outer()),
+                        Metadata.rows(sides.inner()),
+                        broadcasts)
+                : null;
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Filter;
+import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.Sort;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,16 @@ public final class Implementations {
                         || node instanceof Project
                         || node instanceof MultiJoin;
         return !indifferent || node.getInputs().stream().anyMatch(Implementations::mayNeedOrder);
+    }
+
+    /// As [#of], and a [GatherStages] for a join or an operator above one.
+    public List<PhysicalOperator> withStages(RelNode node) {
+        List<PhysicalOperator> operators = new ArrayList<>(of(node));
+        if (operators.stream().anyMatch(each -> each.stagedCost() != null)
+                && Nodes.any(node, each -> each instanceof Join || each instanceof MultiJoin)) {
+            operators.add(new GatherStages(node));
+        }
+        return operators;
     }
 
     /// @param node no [JoinBlock]

@@ -3,11 +3,13 @@ package io.quorate.sql.optimize.physical;
 import io.quorate.common.check.Check;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.Selectivities;
 import io.quorate.sql.optimize.range.AccessPath;
 import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.rel.LogicalScan;
+import io.quorate.sql.optimize.rel.Nodes;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,15 @@ record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOperator 
                 path,
                 read.isCoveredBy(path, path.rest()),
                 entries(scan, path, 0) * fraction);
+    }
+
+    @Override
+    public @Nullable Cost stagedCost() {
+        // The gateway reads the rows and sends them to the tasks.
+        return !scan.read().scan().withKey()
+                        && Nodes.types(scan).stream().allMatch(Distribution::isPortable)
+                ? cost(Requirement.NONE).plus(CostModel.shuffle(Metadata.rows(scan)))
+                : null;
     }
 
     @Override

@@ -21,6 +21,11 @@ public interface PhysicalOperator {
     /// Its own cost, without that of its inputs.
     Cost cost(Requirement required);
 
+    /// Its own cost in tasks on all nodes, below a [GatherStages]; null if it can run only at the gateway.
+    default @Nullable Cost stagedCost() {
+        return null;
+    }
+
     /// Called only for the chosen operator, so subqueries in its expressions are planned once.
     ///
     /// @param inputs the plans chosen for [#inputs]

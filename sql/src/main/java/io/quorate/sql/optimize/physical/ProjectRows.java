@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.rel.Nodes;
@@ -31,6 +32,13 @@ record ProjectRows(RelNode node, List<Expr> expressions) implements PhysicalOper
     @Override
     public Cost cost(Requirement required) {
         return CostModel.pipelined(isPermutation() ? 0 : Metadata.rows(node) * required.fraction());
+    }
+
+    @Override
+    public @Nullable Cost stagedCost() {
+        return expressions.stream().allMatch(Distribution::isPortable)
+                ? CostModel.inTasks(cost(Requirement.NONE), 0)
+                : null;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.distribute.RegionPushdown;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.Selectivities;
@@ -54,6 +55,16 @@ record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
                 clustered ? tableRows() : tableRows() * fraction,
                 sentRows() * fraction,
                 pushed < 0 ? Nodes.width(scan) : sentColumns().cardinality());
+    }
+
+    @Override
+    public @Nullable Cost stagedCost() {
+        return isFullyPushed()
+                        && sentColumns().stream()
+                                .mapToObj(Nodes.types(scan)::get)
+                                .allMatch(Distribution::isPortable)
+                ? CostModel.tableScan(tableRows(), 0, 0)
+                : null;
     }
 
     @Override

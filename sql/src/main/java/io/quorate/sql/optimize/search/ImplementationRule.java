@@ -1,22 +1,22 @@
 package io.quorate.sql.optimize.search;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.optimize.physical.Implementations;
 import io.quorate.sql.optimize.physical.PhysicalOperator;
 import io.quorate.sql.optimize.physical.Requirement;
 import io.quorate.sql.optimize.rel.JoinBlock;
 import io.quorate.sql.optimize.rel.NodeRule;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.calcite.plan.RelOptRuleCall;
 import org.apache.calcite.plan.volcano.RelSubset;
 import org.apache.calcite.rel.RelNode;
 
 /// Offers Volcano every physical operator for a logical node. Volcano passes requirements down to them.
 final class ImplementationRule extends NodeRule<RelNode> {
-    private final Implementations implementations;
+    private final Function<RelNode, List<PhysicalOperator>> implementations;
 
-    ImplementationRule(Implementations implementations) {
+    ImplementationRule(Function<RelNode, List<PhysicalOperator>> implementations) {
         super(RelNode.class);
         this.implementations = implementations;
     }
@@ -30,7 +30,7 @@ final class ImplementationRule extends NodeRule<RelNode> {
     @Override
     protected List<PhysicalRel> apply(RelNode node) {
         List<PhysicalRel> physical = new ArrayList<>();
-        for (PhysicalOperator operator : implementations.of(node)) {
+        for (PhysicalOperator operator : implementations.apply(node)) {
             physical.add(
                     Check.present(
                             PhysicalRel.of(node, operator, Requirement.NONE),

@@ -2,6 +2,7 @@ package io.quorate.sql.optimize.search;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.physical.GatherStages;
 import io.quorate.sql.optimize.physical.PhysicalOperator;
 import io.quorate.sql.optimize.physical.PlanBuilder;
 import io.quorate.sql.optimize.physical.PlanOutput;
@@ -51,9 +52,25 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
         RelOptCluster cluster = sibling.getCluster();
         List<RelNode> inputs = new ArrayList<>();
         for (RelNode input : operator.inputs(required)) {
-            inputs.add(RelOptRule.convert(input, traits(cluster, requirements.get(inputs.size()))));
+            RelTraitSet traits = traits(cluster, requirements.get(inputs.size()));
+            inputs.add(
+                    RelOptRule.convert(
+                            input,
+                            operator instanceof GatherStages
+                                    ? traits.replace(Site.STAGES)
+                                    : traits));
         }
         return new PhysicalRel(sibling, traits(cluster, required), inputs, operator, required);
+    }
+
+    /// Null if the operator can run only at the gateway.
+    private @Nullable PhysicalRel inStages(RelTraitSet traits) {
+        if (operator.stagedCost() == null) {
+            return null;
+        }
+        List<RelNode> inputs =
+                operator.inputs().stream().map(input -> RelOptRule.convert(input, traits)).toList();
+        return new PhysicalRel(this, traits, inputs, operator, Requirement.NONE);
     }
 
     static RelTraitSet traits(RelOptCluster cluster, Requirement required) {
@@ -76,6 +93,9 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
 
     @Override
     public @Nullable RelNode passThrough(RelTraitSet traits) {
+        if (traits.contains(Site.STAGES)) {
+            return inStages(traits);
+        }
         Collation collation = Check.present(traits.getTrait(Collation.DEFINITION), "a collation");
         RowGoal goal = Check.present(traits.getTrait(RowGoal.DEFINITION), "a row goal");
         Requirement requirement = new Requirement(collation.keys(), goal.fraction());
@@ -90,7 +110,10 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
     @Override
     public Cost computeSelfCost(RelOptPlanner planner, RelMetadataQuery metadata) {
         if (cost == null) {
-            cost = operator.cost(required);
+            cost =
+                    getTraitSet().contains(Site.STAGES)
+                            ? Check.present(operator.stagedCost(), "the operator can run in stages")
+                            : operator.cost(required);
         }
         return cost;
     }

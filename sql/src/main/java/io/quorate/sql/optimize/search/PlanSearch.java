@@ -2,6 +2,7 @@ package io.quorate.sql.optimize.search;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.cost.CostedPlan;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.StatementScope;
@@ -13,6 +14,7 @@ import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.optimize.rel.ToCalcite;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.calcite.plan.ConventionTraitDef;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.RelOptCost;
@@ -26,22 +28,44 @@ public final class PlanSearch {
     private final RelOptCluster cluster;
     private final Set<PlannerRule> rules;
 
-    public PlanSearch(Set<PlannerRule> rules, StatementScope scope) {
+    private final boolean withStages;
+
+    /// The result of a search.
+    private record Chosen(RelNode tree, Cost cost) {}
+
+    /// @param logical makes the query's logical plan in a cluster
+    public static CostedPlan cheapest(
+            Function<RelOptCluster, RelNode> logical,
+            boolean firstRowOnly,
+            Set<PlannerRule> rules,
+            StatementScope scope,
+            PlanBuilder builder) {
+        Chosen chosen = new PlanSearch(rules, scope, false).search(logical, firstRowOnly, builder);
+        // Stages double the candidates, and cannot beat a plan that costs less than starting them.
+        if (builder.distribution().isByCost() && CostModel.STAGES_START.isLt(chosen.cost())) {
+            chosen = new PlanSearch(rules, scope, true).search(logical, firstRowOnly, builder);
+        }
+        return new CostedPlan(
+                builder.inOrder(PhysicalRel.build(chosen.tree(), builder)), chosen.cost());
+    }
+
+    private PlanSearch(Set<PlannerRule> rules, StatementScope scope, boolean withStages) {
         this.rules = rules;
+        this.withStages = withStages;
         planner.setTopDownOpt(true);
         planner.addRelTraitDef(ConventionTraitDef.INSTANCE);
         planner.addRelTraitDef(Collation.DEFINITION);
         planner.addRelTraitDef(RowGoal.DEFINITION);
+        if (withStages) {
+            planner.addRelTraitDef(Site.DEFINITION);
+        }
         this.cluster = ToCalcite.newCluster(planner);
         Metadata.install(cluster, scope);
     }
 
-    /// The cluster in which the query's nodes must be made.
-    public RelOptCluster cluster() {
-        return cluster;
-    }
-
-    public CostedPlan cheapest(RelNode logical, boolean firstRowOnly, PlanBuilder builder) {
+    private Chosen search(
+            Function<RelOptCluster, RelNode> query, boolean firstRowOnly, PlanBuilder builder) {
+        RelNode logical = query.apply(cluster);
         Implementations implementations = new Implementations(rules, builder.pushdown(), logical);
         if (Nodes.any(logical, node -> node.getInputs().size() > 1)) {
             boolean mayStopEarly =
@@ -51,7 +75,9 @@ public final class PlanSearch {
                                     node -> node instanceof Sort sort && sort.fetch != null);
             planner.addRule(new JoinOrderRule(rules, implementations.inputCosts(), mayStopEarly));
         }
-        planner.addRule(new ImplementationRule(implementations));
+        planner.addRule(
+                new ImplementationRule(
+                        withStages ? implementations::withStages : implementations::of));
         Requirement required =
                 firstRowOnly
                         ? new Requirement(List.of(), 1 / Metadata.rows(logical))
@@ -60,9 +86,7 @@ public final class PlanSearch {
         planner.setRoot(root);
         RelNode chosen = planner.findBestExp();
         RelOptCost cost = planner.getCost(chosen, cluster.getMetadataQuery());
-        return new CostedPlan(
-                builder.inOrder(PhysicalRel.build(chosen, builder)),
-                (Cost) Check.present(cost, "a chosen plan has a cost"));
+        return new Chosen(chosen, (Cost) Check.present(cost, "a chosen plan has a cost"));
     }
 
     /// Branch-and-bound would save nothing here: each group has a handful of candidates, and their inputs are

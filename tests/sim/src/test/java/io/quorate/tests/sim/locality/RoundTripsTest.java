@@ -90,6 +90,8 @@ class RoundTripsTest {
                             .as(statement)
                             .isLessThanOrEqualTo(11);
                 }
+                assertThat(cheapest(shop, run -> List.of(List.of(SUBTREE_JOIN + run)), firstRun))
+                        .isLessThanOrEqualTo(5);
                 shop.moveClient();
             }
         }
@@ -122,6 +124,11 @@ class RoundTripsTest {
                                 .as("%s", operation)
                                 .isLessThanOrEqualTo(budget.applyAsLong(row))));
     }
+
+    /// A join of three tables whose keys pass into a subtree.
+    private static final String SUBTREE_JOIN =
+            "SELECT o.id, p.price FROM orders o LEFT JOIN (lines l JOIN products p ON p.id = l.product)"
+                    + " ON l.order_id = o.id WHERE o.customer = ";
 
     /// Other statements that applications send in batches. `@` stands for the row.
     private static final List<String> BATCHED =
