@@ -250,7 +250,14 @@ public sealed interface PlanNode {
     /// Puts together what regions computed.
     ///
     /// @param aggregate the whole, for where they cannot, or it is of no use
-    record FinalAggregate(Aggregate aggregate, Gather input, double rows) implements Single {}
+    /// @param parts one for each table; several under a UNION ALL
+    record FinalAggregate(Aggregate aggregate, List<Gather> parts, double rows)
+            implements PlanNode {
+        @Override
+        public List<PlanNode> inputs() {
+            return List.copyOf(parts);
+        }
+    }
 
     /// A part of the plan that is carried out by several nodes, in stages.
     ///

@@ -41,7 +41,7 @@ public final class FinalAggregateOperator implements Operator {
     private final Map<GroupKey, PortableAccumulator[]> groups = new LinkedHashMap<>();
     private Iterator<Map.Entry<GroupKey, PortableAccumulator[]>> results =
             List.<Map.Entry<GroupKey, PortableAccumulator[]>>of().iterator();
-    private final RuntimeFilters keyFilters;
+
     private final Account memory;
     private final List<Restriction> restrictions = new ArrayList<>();
     private long rowsRead;
@@ -54,7 +54,7 @@ public final class FinalAggregateOperator implements Operator {
     public FinalAggregateOperator(PlanNode.FinalAggregate node, Frame frame) {
         this.node = node;
         this.frame = frame;
-        keyFilters = new RuntimeFilters(node.input());
+
         memory = frame.run().workspace().spillable();
         types =
                 node.aggregate().groups().stream()
@@ -65,11 +65,18 @@ public final class FinalAggregateOperator implements Operator {
     @Override
     public void restrict(int slot, JoinKeys keys) {
         restrictions.add(new Restriction(slot, keys));
-        if (slot < types.length
-                && node.input().fragment().output() instanceof Fragment.Output.Groups groups
-                && groups.keys().get(slot) instanceof Expr.ColumnRef column) {
-            keyFilters.add(column.slot(), keys);
+    }
+
+    private RuntimeFilters keyFilters(PlanNode.Gather part) {
+        RuntimeFilters filters = new RuntimeFilters(part);
+        for (Restriction each : restrictions) {
+            if (each.slot() < types.length
+                    && part.fragment().output() instanceof Fragment.Output.Groups output
+                    && output.keys().get(each.slot()) instanceof Expr.ColumnRef column) {
+                filters.add(column.slot(), each.keys());
+            }
         }
+        return filters;
     }
 
     @Override
@@ -78,7 +85,9 @@ public final class FinalAggregateOperator implements Operator {
             // There is one, whatever the rows.
             groupOf(new Object[0]);
         }
-        if (gather()) {
+
+        if (node.parts().stream().allMatch(this::gather)) {
+
             results = groups.entrySet().iterator();
         } else {
             groups.clear();
@@ -91,13 +100,10 @@ public final class FinalAggregateOperator implements Operator {
     }
 
     /// Whether the regions did it.
-    private boolean gather() {
+    private boolean gather(PlanNode.Gather part) {
         try (Gathering gathering =
                 Gathering.start(
-                        node.input(),
-                        TableScanOperator.rangeOf(node.input().scan()),
-                        keyFilters,
-                        frame)) {
+                        part, TableScanOperator.rangeOf(part.scan()), keyFilters(part), frame)) {
             if (gathering == null) {
                 return false;
             }

@@ -97,7 +97,10 @@ public final class Distribution {
                         : new PlanNode.Project(input, project.expressions(), project.rows());
             }
             case PlanNode.HashJoin join -> join(join);
-            case PlanNode.FinalAggregate grouped -> groupedTable(grouped);
+
+            case PlanNode.FinalAggregate grouped when grouped.parts().size() == 1 ->
+                    groupedTable(grouped);
+
             case PlanNode.Aggregate aggregate -> {
                 PlanNode input = part(aggregate.input());
                 yield input == null
@@ -143,7 +146,7 @@ public final class Distribution {
     /// A table whose groups are joined: its regions give rows, and the stages group them.
     private @Nullable PlanNode groupedTable(PlanNode.FinalAggregate grouped) {
         PlanNode.Aggregate aggregate = grouped.aggregate();
-        PlanNode.TableScan scan = grouped.input().scan();
+        PlanNode.TableScan scan = grouped.parts().getFirst().scan();
         Scalar filter = scan.filter();
         BitSet read = new BitSet();
         aggregate.groups().forEach(group -> read.or(Exprs.slots(group.expr())));

@@ -208,7 +208,7 @@ public final class RegionPushdown {
                         null,
                         null,
                         partialRows);
-        return new PlanNode.FinalAggregate(aggregate, partial, aggregate.rows());
+        return new PlanNode.FinalAggregate(aggregate, List.of(partial), aggregate.rows());
     }
 
     /// Null where it cannot be computed in parts, or not elsewhere.

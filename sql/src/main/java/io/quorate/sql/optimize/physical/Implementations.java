@@ -153,10 +153,17 @@ public final class Implementations {
     private List<PhysicalOperator> aggregates(RelNode node, Rel.Aggregate aggregate) {
         List<PhysicalOperator> operators = new ArrayList<>();
         operators.add(new HashAggregate(node, aggregate));
-        SeqScan scan = pushedScan(node.getInput(0));
-        if (scan != null && pushdown.canAggregate(scan.scan().read().requireTable(), aggregate)) {
-            operators.add(new PushedAggregate(node, aggregate, scan));
+
+        PhysicalOperator pushed = pushedAggregate(node, node.getInput(0), aggregate);
+        if (pushed == null) {
+            pushed =
+                    PushedUnionAggregate.of(
+                            node, aggregate, (scan, mapped) -> pushedAggregate(node, scan, mapped));
         }
+        if (pushed != null) {
+            operators.add(pushed);
+        }
+
         if (usesIndexOrder()
                 && aggregate.sets().isPlain()
                 && !aggregate.groups().isEmpty()
@@ -197,5 +204,13 @@ public final class Implementations {
 
     private boolean uses(PlannerRule rule) {
         return rules.contains(rule);
+    }
+
+    private @Nullable PushedAggregate pushedAggregate(
+            RelNode node, RelNode input, Rel.Aggregate aggregate) {
+        SeqScan scan = pushedScan(input);
+        return scan != null && pushdown.canAggregate(scan.scan().read().requireTable(), aggregate)
+                ? new PushedAggregate(node, aggregate, scan)
+                : null;
     }
 }
