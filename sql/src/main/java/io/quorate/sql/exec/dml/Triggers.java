@@ -1,14 +1,13 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
-import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.exec.constraint.TriggerQueue;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.nested.TriggerCall;
@@ -28,11 +27,13 @@ import org.jspecify.annotations.Nullable;
 public final class Triggers {
     private final TableDescriptor table;
     private final List<ColumnDescriptor> visible;
+    private final List<PlanNode.GeneratedColumn> generated;
     private final TriggerHost host;
     private final TriggerQueue queue;
 
-    private Triggers(TableDescriptor table, TriggerHost host, Frame frame) {
-        this.table = table;
+    private Triggers(PlanNode.ChangedTable changed, TriggerHost host, Frame frame) {
+        table = changed.rows().table();
+        generated = changed.generated();
         this.host = host;
         visible = table.visibleColumns();
         queue = frame.run().checks().triggers(frame.run().workspace());
@@ -59,7 +60,7 @@ public final class Triggers {
                                     + "\" together with its partitions or inheritors is not supported where one has triggers")
                     .withHint("Name the partition, or use ONLY.");
         }
-        return new Triggers(table, host, frame);
+        return new Triggers(changed, host, frame);
     }
 
     /// For an INSERT that may get no row at all.
@@ -76,8 +77,9 @@ public final class Triggers {
         for (int position : positions) {
             ids.add(table.columns().get(position).id());
         }
-        for (ColumnDescriptor column : visible) {
-            if (column.isGenerated() && isWatched(column) && mayChange(column, positions)) {
+        for (PlanNode.GeneratedColumn each : generated) {
+            ColumnDescriptor column = table.columns().get(each.position());
+            if (isWatched(column) && mayChange(each, positions)) {
                 ids.add(column.id());
             }
         }
@@ -90,17 +92,13 @@ public final class Triggers {
     }
 
     /// A BEFORE trigger can change any column that it is generated from.
-    private boolean mayChange(ColumnDescriptor generated, int[] positions) {
-        String sql = Check.present(generated.defaultSql(), "it has an expression");
+    private boolean mayChange(PlanNode.GeneratedColumn column, int[] positions) {
         return table.triggers().stream()
                         .anyMatch(each ->
                                 each.isBefore()
                                         && each.isForEachRow()
                                         && each.events().contains(Event.UPDATE))
-                || Arrays.stream(positions)
-                        .anyMatch(position ->
-                                StoredExpressions.namesColumn(
-                                        sql, table.columns().get(position).name()));
+                || Arrays.stream(positions).anyMatch(Exprs.slots(column.value().expr())::get);
     }
 
     /// Fires the BEFORE STATEMENT triggers, unless the statement has done so.

@@ -53,20 +53,14 @@ class SyntaxTreeTest {
                             "a function in FROM is always lateral"),
                     entry("TableExpression.TableSample", REFUSED),
                     entry(
-                            "TableStatement.CreateIndex#only",
-                            "partitions share their table's index, as docs/compatibility.md says"),
-                    entry(
                             "TableStatement.IndexElement#operatorClassOptions",
                             "no option of a B-tree operator class changes a result"),
-                    entry("TableStatement.PartitionBound.Hash", REFUSED),
                     entry("TransactionStatement.TwoPhase", REFUSED),
-                    entry("UtilityStatement.Call", REFUSED),
                     entry("UtilityStatement.CopyEnd.File", REFUSED),
                     entry("UtilityStatement.CopyEnd.Program", REFUSED),
                     entry(
                             "UtilityStatement.DeclareCursor#insensitive",
                             "every cursor is insensitive"),
-                    entry("UtilityStatement.Do", REFUSED),
                     entry("With.Cycle", REFUSED),
                     entry("With.Search", REFUSED));
 
