@@ -7,7 +7,7 @@ x-node: &node
   stop_grace_period: 30s
   mem_limit: ${QUORATE_MEMORY:-3g}
   environment:
-    QUORATE_GC: ${QUORATE_GC:-g1}
+    QUORATE_GC: ${QUORATE_GC:-}
     QUORATE_LOG: ${QUORATE_LOG:-warn}
     QUORATE_PASSWORD: ${QUORATE_PASSWORD:-}
     QUORATE_PLAINTEXT_CLIENTS: ${QUORATE_PLAINTEXT_CLIENTS:-loopback}

@@ -68,11 +68,17 @@ configure_jvm() {
   # Limits on inlining cut the JIT's work by a third.
   jvm+=(-XX:InlineSmallCode=1000 -XX:FreqInlineSize=150)
 
-  # Options that name Shenandoah were written for it.
-  local collector=g1
-  if [[ "${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *Shenandoah* ]]; then
-    collector=shenandoah
-  fi
+  # Shenandoah's flags need this, and users' options may rely on it with any collector.
+  jvm+=(-XX:+UnlockExperimentalVMOptions)
+
+  # Options that name a collector were written for it as the default, also where they turn it off for another.
+  local collector
+  case "${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    *Shenandoah*) collector=shenandoah ;;
+    *UseG1GC*) collector=g1 ;;
+    *UseParallelGC*) collector=parallel ;;
+    *) collector=g1 ;;
+  esac
   # The heap has its full size from the start, and a page becomes resident when first used. Unlike -Xms, the percentage
   # follows a smaller -Xmx.
   case ${QUORATE_GC:-$collector} in
@@ -82,7 +88,7 @@ configure_jvm() {
     # It starts cycles early, so that a large statement does not outrun it, and polls less often than by default. It asks
     # for huge pages only for the initial heap. Oracle's JDK does not include it.
     shenandoah)
-      jvm+=(-XX:+UseShenandoahGC -XX:ShenandoahGCMode=generational -XX:+UnlockExperimentalVMOptions
+      jvm+=(-XX:+UseShenandoahGC -XX:ShenandoahGCMode=generational
         -XX:ShenandoahMinFreeThreshold=45 -XX:ShenandoahControlIntervalMin=10 -XX:ShenandoahControlIntervalMax=20
         -XX:InitialRAMPercentage=100 -XX:-ShenandoahUncommit)
       ;;

@@ -79,6 +79,14 @@ final class TarballIT {
         assertThat(flags("", "-Xms256m -XX:+ShenandoahUncommit")).contains("-XX:+UseShenandoahGC");
     }
 
+    /// The earlier defaults: Shenandoah, which unlocked experimental options, and the parallel collector on Oracle's JDK.
+    @Test
+    void optionsForTheEarlierDefaultCollectorsStillWork() throws IOException {
+        assertThat(flags("", "-XX:+TrustFinalNonStaticFields")).contains("-XX:+UseG1GC");
+        assertThat(flags("", "-XX:+UseParallelGC")).contains("-XX:+UseParallelGC");
+        assertThat(flags("", "-XX:-UseParallelGC -XX:+UseSerialGC")).contains("-XX:+UseSerialGC");
+    }
+
     @Test
     void invalidSettingsAreNamed() throws IOException {
         for (String name : List.of("QUORATE_HEAP", "QUORATE_GC")) {
