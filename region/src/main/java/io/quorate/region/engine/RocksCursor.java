@@ -3,6 +3,7 @@ package io.quorate.region.engine;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineSnapshot;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -28,6 +29,9 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     /// A seek costs about twice as much.
     private static final int STEPS_MAX = 8;
 
+    /// Enough for a write record with the longest inline value.
+    private static final int BUFFER_BYTES = 288;
+
     private final RocksEngine engine;
     private final ColumnFamilyHandle family;
     private final ByteSlice lower;
@@ -37,6 +41,10 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     private final List<Slice> bounds = new ArrayList<>(2);
     private final ReadOptions options;
     private final RocksIterator iterator;
+
+    /// Short keys and values are copied through it, since allocating an array costs more in JNI than in Java.
+    private final byte[] buffer = new byte[BUFFER_BYTES];
+
     private Place place = Place.UNKNOWN;
     private @Nullable ByteSlice key;
 
@@ -180,7 +188,8 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     public ByteSlice key() {
         ByteSlice known = key;
         if (known == null) {
-            known = ByteSlice.wrap(iterator.key());
+            int length = iterator.key(buffer);
+            known = length <= buffer.length ? buffered(length) : ByteSlice.wrap(iterator.key());
             key = known;
         }
         return known;
@@ -188,7 +197,12 @@ final class RocksCursor implements EngineSnapshot.Cursor {
 
     @Override
     public ByteSlice value() {
-        return ByteSlice.wrap(iterator.value());
+        int length = iterator.value(buffer);
+        return length <= buffer.length ? buffered(length) : ByteSlice.wrap(iterator.value());
+    }
+
+    private ByteSlice buffered(int length) {
+        return ByteSlice.wrap(Arrays.copyOf(buffer, length));
     }
 
     @Override

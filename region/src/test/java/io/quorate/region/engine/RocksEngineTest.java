@@ -55,6 +55,30 @@ class RocksEngineTest {
     }
 
     @Test
+    void cursorReturnsKeysAndValuesOfEveryLength() {
+        List<ByteSlice> written = new ArrayList<>();
+        EngineBatch batch = new EngineBatch();
+        for (int length = 0; length < 600; length++) {
+            ByteSlice key = ByteSlice.utf8("k".repeat(length) + "a");
+            ByteSlice value = ByteSlice.utf8(String.valueOf(length % 10).repeat(599 - length));
+            batch.put(Family.WRITE, key, value);
+            written.addAll(List.of(key, value));
+        }
+        List<ByteSlice> read = new ArrayList<>();
+        try (StorageEngine engine = RocksEngine.open(directory, CACHE_BYTES)) {
+            engine.write(batch);
+            try (EngineSnapshot snapshot = engine.snapshot();
+                    EngineSnapshot.Cursor cursor =
+                            snapshot.cursor(Family.WRITE, ByteSlice.EMPTY, null)) {
+                for (cursor.seekToFirst(); cursor.valid(); cursor.next()) {
+                    read.addAll(List.of(cursor.key(), cursor.value()));
+                }
+            }
+        }
+        assertThat(read).isEqualTo(written);
+    }
+
+    @Test
     void cleanlyClosedEngineKeepsEverything() {
         try (StorageEngine engine = RocksEngine.open(directory, CACHE_BYTES)) {
             writeToAllFamilies(engine, "kept");
