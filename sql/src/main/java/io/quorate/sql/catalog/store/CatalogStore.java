@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.txn.api.Transaction;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,25 @@ public final class CatalogStore {
         if (changed == null) {
             return loadWhole(transaction, known);
         }
+        return loadChanged(transaction, known, changed, version);
+    }
+
+    /// As [#load(Transaction, Catalog)], for a caller that expects the version after the known one: its changed keys are
+    /// read together with the version, which saves a round trip and a scan.
+    public Catalog loadNext(Transaction transaction, Catalog known) {
+        long next = known.version() + 1;
+        ByteSlice changesKey = CatalogRow.CHANGES.key(next);
+        Map<ByteSlice, ByteSlice> found = transaction.getAll(List.of(changesKey, VERSION_KEY));
+        ByteSlice changes = found.get(changesKey);
+        ByteSlice stored = found.get(VERSION_KEY);
+        if (changes == null || stored == null || version(stored) != next) {
+            return load(transaction, known);
+        }
+        return loadChanged(transaction, known, new TreeSet<>(CatalogEdits.readKeys(changes)), next);
+    }
+
+    private static Catalog loadChanged(
+            Transaction transaction, Catalog known, Set<ByteSlice> changed, long version) {
         StoredCatalog objects = new StoredCatalog(known, known);
         var values = transaction.getAll(List.copyOf(changed));
         changed.forEach(key -> objects.take(key, values.get(key)));

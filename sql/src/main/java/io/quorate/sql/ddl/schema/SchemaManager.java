@@ -322,7 +322,7 @@ public final class SchemaManager {
             if (catalog().version() < version) {
                 Transaction transaction = begin(true);
                 try {
-                    installIfNewer(store.load(transaction, leases.current()));
+                    installIfNewer(store.loadNext(transaction, catalog()));
                 } finally {
                     transaction.rollback();
                 }
