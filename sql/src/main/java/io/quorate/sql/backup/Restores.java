@@ -13,6 +13,7 @@ import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.BackupService;
 import io.quorate.sql.backup.RestoreState.Phase;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
@@ -117,6 +118,15 @@ final class Restores {
                     && restored.scopes().values().stream()
                             .anyMatch(each -> !each.routines().isEmpty())) {
                 throw RoutineDescriptor.clusterTooOld();
+            }
+            if (env.clusterVersion() < Inheritance.CLUSTER_VERSION
+                    && restored.tables().stream()
+                            .anyMatch(each -> !each.inheritance().equals(Inheritance.NONE))) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "the partitions and inheritors of this backup need cluster version "
+                                        + Inheritance.CLUSTER_VERSION)
+                        .withHint("Upgrade all nodes first.");
             }
             return restored.tables().stream()
                     .flatMap(table -> Keys.prefixesOf(table).stream())
