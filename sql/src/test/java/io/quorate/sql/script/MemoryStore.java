@@ -82,6 +82,10 @@ final class MemoryStore implements TransactionManager {
         // Empty for a deleted key.
         private TreeMap<ByteSlice, Optional<ByteSlice>> writes = new TreeMap<>();
         private TreeMap<ByteSlice, Optional<ByteSlice>> atStatement = new TreeMap<>();
+
+        /// What reads see in place of `writes`, if anything.
+        private @Nullable TreeMap<ByteSlice, Optional<ByteSlice>> earlier;
+
         private final List<TreeMap<ByteSlice, Optional<ByteSlice>>> marks = new ArrayList<>();
 
         /// Keys that must still not exist at the commit.
@@ -109,20 +113,29 @@ final class MemoryStore implements TransactionManager {
 
         @Override
         public <T> T beforeStatement(Supplier<T> read) {
-            TreeMap<ByteSlice, Optional<ByteSlice>> all = writes;
-            writes = atStatement;
+            TreeMap<ByteSlice, Optional<ByteSlice>> outer = earlier;
+            earlier = atStatement;
             try {
                 return read.get();
             } finally {
-                writes = all;
+                earlier = outer;
             }
         }
 
-        /// Hides nothing from the suspended statement: simulations test what nested statements see.
+        /// Hides nothing from the suspended statement: simulations test that.
         @Override
         public Runnable suspendStatement(Nesting nesting) {
             TreeMap<ByteSlice, Optional<ByteSlice>> outer = atStatement;
-            return () -> atStatement = outer;
+            TreeMap<ByteSlice, Optional<ByteSlice>> outerEarlier = earlier;
+            earlier = nesting == Nesting.SAME_VIEW ? atStatement : null;
+            return () -> {
+                atStatement = outer;
+                earlier = outerEarlier;
+            };
+        }
+
+        private TreeMap<ByteSlice, Optional<ByteSlice>> shown() {
+            return earlier == null ? writes : earlier;
         }
 
         @Override
@@ -172,7 +185,7 @@ final class MemoryStore implements TransactionManager {
 
         @Override
         public @Nullable ByteSlice get(ByteSlice key) {
-            Optional<ByteSlice> own = writes.get(key);
+            Optional<ByteSlice> own = shown().get(key);
             return own == null ? committed.get(key) : own.orElse(null);
         }
 
@@ -279,7 +292,7 @@ final class MemoryStore implements TransactionManager {
         }
 
         private NavigableMap<ByteSlice, ByteSlice> seen(KeyRange range) {
-            return merged(within(committed, range), within(writes, range));
+            return merged(within(committed, range), within(shown(), range));
         }
 
         private static NavigableMap<ByteSlice, ByteSlice> merged(

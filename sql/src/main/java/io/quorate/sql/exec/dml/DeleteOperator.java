@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.dml;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
@@ -28,18 +29,23 @@ public final class DeleteOperator extends ChangeOperator {
         if (triggers != null) {
             triggers.begin(Event.DELETE, Set.of());
         }
-        TargetRows targets = TargetRows.of(node.input(), input, width, RowLock.UPDATE, frame());
         TableWriter writer = TableWriter.of(node.table(), frame());
-        for (@Nullable Object[] source : targets.rows()) {
-            Cancellation.step();
-            @Nullable Object[] row = Arrays.copyOf(source, width);
-            if (triggers == null) {
-                writer.delete(targets.keyOf(source), row);
-            } else if (!triggers.delete(writer, targets.keyOf(source), row)) {
-                continue;
-            }
-            changed(source);
-        }
-        targets.close();
+        TargetRows.forEach(
+                node.input(),
+                input,
+                width,
+                RowLock.UPDATE,
+                frame(),
+                source -> {
+                    Cancellation.step();
+                    ByteSlice key = TargetRows.keyAt(source, width);
+                    @Nullable Object[] row = Arrays.copyOf(source, width);
+                    if (triggers == null) {
+                        writer.delete(key, row);
+                    } else if (!triggers.delete(writer, key, row)) {
+                        return;
+                    }
+                    changed(source);
+                });
     }
 }

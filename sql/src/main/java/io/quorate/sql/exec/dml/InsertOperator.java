@@ -4,8 +4,9 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
-import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,10 @@ public final class InsertOperator extends ChangeOperator {
         if (triggers != null) {
             triggers.begin(Event.INSERT, Set.of());
         }
-        if (triggers == null && node.input() instanceof PlanNode.Values) {
+        if (triggers == null
+                && node.input() instanceof PlanNode.Values values
+                && !hasSubquery(values)
+                && !frame().run().goesRowByRow(values)) {
             input.open();
             try {
                 for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
@@ -40,12 +44,18 @@ public final class InsertOperator extends ChangeOperator {
             }
             return;
         }
-        LateProjections late = LateProjections.of(node.input());
-        HeldRows rows = frame().run().hold(late == null ? input : frame().operator(late.source()));
-        for (@Nullable Object[] row : rows) {
-            insert(writer, late == null ? row : late.apply(row, frame()));
+        ChangeInput.forEach(node.input(), input, frame(), row -> insert(writer, row));
+    }
+
+    private static boolean hasSubquery(PlanNode.Values values) {
+        for (List<Scalar> tuple : values.tuples()) {
+            for (Scalar cell : tuple) {
+                if (!cell.subplans().isEmpty()) {
+                    return true;
+                }
+            }
         }
-        rows.close();
+        return false;
     }
 
     private void insert(TableWriter writer, @Nullable Object[] given) {

@@ -18,8 +18,10 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,32 +56,58 @@ public final class MergeOperator extends ChangeOperator {
     void change() {
         TableWriter writer = TableWriter.of(node.table(), frame());
         beginTriggers();
+        if (frame().run().goesRowByRow(node)) {
+            changeRowByRow(writer);
+            return;
+        }
         Workspace workspace = frame().run().workspace();
         try (HeldRows changes = workspace.holdRows();
                 Account takenKeys = workspace.spillable()) {
             Set<ByteSlice> taken = new HashSet<>();
             try (HeldRows rows = frame().run().hold(input)) {
                 for (@Nullable Object[] row : rows) {
-                    Cancellation.step();
-                    PlanNode.MergeBranch branch = branchOf(row);
-                    Change change = branch == null ? null : prepare(branch.action(), row, writer);
-                    if (change != null) {
-                        refuseSecond(change.oldKey(), taken);
-                        takenKeys.take(
-                                change.oldKey() == null
-                                        ? 0
-                                        : HeapSize.of(change.oldKey()) + HeapSize.MAP_ENTRY);
-                        changes.add(flatten(change));
-                    }
+                    decide(row, writer, taken, takenKeys)
+                            .ifPresent(change -> changes.add(flatten(change)));
                 }
             }
             lock(new ArrayList<>(taken));
-            if (triggers == null) {
-                carryOut(changes, writer);
-            } else {
-                carryOut(changes, writer, triggers);
-            }
+            carryOut(changes, writer);
         }
+    }
+
+    private void changeRowByRow(TableWriter writer) {
+        Set<ByteSlice> taken = new HashSet<>();
+        try (Account takenKeys = frame().run().workspace().spillable()) {
+            ChangeInput.forEach(
+                    node.input(),
+                    input,
+                    frame(),
+                    row ->
+                            frame().context()
+                                    .transaction()
+                                    .beforeStatement(() -> decide(row, writer, taken, takenKeys))
+                                    .ifPresent(change -> lockAndCarryOut(change, writer)));
+        }
+    }
+
+    private void lockAndCarryOut(Change change, TableWriter writer) {
+        ByteSlice key = change.oldKey();
+        if (key == null || TargetRows.lockBetweenWrites(key, RowLock.NO_KEY_UPDATE, frame())) {
+            carryOut(Collections.<@Nullable Object[]>singletonList(flatten(change)), writer);
+        }
+    }
+
+    /// What is to be done for a row of the input. Adds the key of the table's row to `taken`.
+    private Optional<Change> decide(
+            @Nullable Object[] row, TableWriter writer, Set<ByteSlice> taken, Account takenKeys) {
+        Cancellation.step();
+        PlanNode.MergeBranch branch = branchOf(row);
+        Change change = branch == null ? null : prepare(branch.action(), row, writer);
+        if (change != null && change.oldKey() != null) {
+            refuseSecond(change.oldKey(), taken);
+            takenKeys.take(HeapSize.of(change.oldKey()) + HeapSize.MAP_ENTRY);
+        }
+        return Optional.ofNullable(change);
     }
 
     private void beginTriggers() {
@@ -106,7 +134,8 @@ public final class MergeOperator extends ChangeOperator {
     }
 
     /// Row by row. The new rows are not checked yet, and their keys are placeholders.
-    private void carryOut(HeldRows changes, TableWriter writer, Triggers firing) {
+    private void carryOut(
+            Iterable<@Nullable Object[]> changes, TableWriter writer, Triggers firing) {
         for (@Nullable Object[] flat : changes) {
             Change change = changeOf(flat);
             ByteSlice key = change.oldKey();
@@ -200,8 +229,8 @@ public final class MergeOperator extends ChangeOperator {
         return Arrays.copyOfRange(row, row.length - 1 - width, row.length - 1);
     }
 
-    private void refuseSecond(@Nullable ByteSlice key, Set<ByteSlice> taken) {
-        if (key != null && (frame().run().isWritten(key) || !taken.add(key))) {
+    private void refuseSecond(ByteSlice key, Set<ByteSlice> taken) {
+        if (frame().run().isWritten(key) || !taken.add(key)) {
             throw new QuorateException(
                             ErrorCode.CARDINALITY_VIOLATION,
                             "MERGE command cannot affect row a second time")
@@ -221,7 +250,11 @@ public final class MergeOperator extends ChangeOperator {
     }
 
     /// What goes, goes before what comes, so that rows may take over keys.
-    private void carryOut(HeldRows changes, TableWriter writer) {
+    private void carryOut(Iterable<@Nullable Object[]> changes, TableWriter writer) {
+        if (triggers != null) {
+            carryOut(changes, writer, triggers);
+            return;
+        }
         for (@Nullable Object[] flat : changes) {
             Change change = changeOf(flat);
             if (change.oldKey() == null || change.oldRow() == null) {

@@ -64,7 +64,7 @@ final class RowWriter implements TableWriter {
     @Override
     public void checkViews(@Nullable Object[] row) {
         for (PlanNode.NamedCheck check : changed.viewChecks()) {
-            if (!Boolean.TRUE.equals(frame.evaluate(check.condition(), row))) {
+            if (!transaction.beforeStatement(() -> frame.passes(check.condition(), row))) {
                 throw violated(check, row);
             }
         }

@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The rows that an UPDATE or DELETE is about: all read before the first is written, each once,
@@ -61,6 +62,56 @@ final class TargetRows implements AutoCloseable {
                         && !frame.run().putsWritesOff()
                 ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
                 : read(input, keySlot, mode, PlainScans.isPlain(plan), frame);
+    }
+
+    /// Hands over each row once, locked. Where a volatile function chooses the rows, each is read after the action on the
+    /// one before.
+    static void forEach(
+            PlanNode plan,
+            Operator input,
+            int keySlot,
+            RowLock mode,
+            Frame frame,
+            Consumer<@Nullable Object[]> action) {
+        if (!frame.run().goesRowByRow(plan)) {
+            try (TargetRows targets = of(plan, input, keySlot, mode, frame)) {
+                targets.rows.forEach(action);
+            }
+            return;
+        }
+        Set<ByteSlice> seen = new HashSet<>();
+        try (Account seenKeys = frame.run().workspace().spillable()) {
+            ChangeInput.forEach(
+                    plan,
+                    input,
+                    frame,
+                    row -> {
+                        ByteSlice key = keyAt(row, keySlot);
+                        if (seen.add(key)) {
+                            seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
+                            if (lockBetweenWrites(key, mode, frame)) {
+                                action.accept(row);
+                            }
+                        }
+                    });
+        }
+    }
+
+    /// Locks a row after the statement has written others. False if it is gone.
+    static boolean lockBetweenWrites(ByteSlice key, RowLock mode, Frame frame) {
+        Transaction transaction = frame.context().transaction();
+        if (transaction.isOptimistic()) {
+            return true;
+        }
+        // An earlier row may have taken this key. Once it is locked, that duplicate would not be
+        // looked for.
+        transaction.endStatement();
+        return transaction
+                        .beforeStatement(
+                                () -> transaction.lock(List.of(key), mode, WaitPolicy.WAIT))
+                        .getFirst()
+                        .value()
+                != null;
     }
 
     /// The key of the only row that can be meant; null where that takes a look at the table.
@@ -180,6 +231,10 @@ final class TargetRows implements AutoCloseable {
     }
 
     ByteSlice keyOf(@Nullable Object[] row) {
+        return keyAt(row, keySlot);
+    }
+
+    static ByteSlice keyAt(@Nullable Object[] row, int keySlot) {
         return (ByteSlice) Check.present(row[keySlot], "a row to change has a key");
     }
 }

@@ -40,9 +40,25 @@ public final class UpdateOperator extends ChangeOperator {
         if (triggers != null) {
             triggers.begin(Event.UPDATE, columns);
         }
+        TableWriter writer = TableWriter.of(node.table(), frame());
+        if (frame().run().goesRowByRow(node)) {
+            TargetRows.forEach(
+                    node.input(),
+                    input,
+                    width,
+                    RowLock.NO_KEY_UPDATE,
+                    frame(),
+                    source -> {
+                        @Nullable Object[] newRow =
+                                frame().context()
+                                        .transaction()
+                                        .beforeStatement(() -> assigned(source, width));
+                        writeOne(source, newRow, writer, triggers, columns);
+                    });
+            return;
+        }
         TargetRows targets =
                 TargetRows.of(node.input(), input, width, RowLock.NO_KEY_UPDATE, frame());
-        TableWriter writer = TableWriter.of(node.table(), frame());
         // Each the source row, the new row and the new key.
         HeldRows changes = frame().run().workspace().holdRows();
         Operator sources = frame().lookingAhead(node, targets.operator());
@@ -62,17 +78,38 @@ public final class UpdateOperator extends ChangeOperator {
         } else {
             for (@Nullable Object[] change : changes) {
                 Change each = changeOf(change, width);
-                Cancellation.step();
-                Triggers.Updated updated =
-                        triggers.update(
-                                writer, each.oldKey(), each.oldRow(), each.newRow(), columns);
-                if (updated != null) {
-                    System.arraycopy(updated.row(), 0, each.sourceRow(), 0, width);
-                    changed(each.sourceRow());
-                }
+                writeOne(each.sourceRow(), each.newRow(), writer, triggers, columns);
             }
         }
         changes.close();
+    }
+
+    /// Checks and writes a row before the next is looked at, so rows cannot exchange their keys.
+    private void writeOne(
+            @Nullable Object[] source,
+            @Nullable Object[] newRow,
+            TableWriter writer,
+            @Nullable Triggers triggers,
+            Set<Integer> columns) {
+        Cancellation.step();
+        int width = newRow.length;
+        ByteSlice key = key(source[width]);
+        @Nullable Object[] oldRow = Arrays.copyOf(source, width);
+        @Nullable Object[] written = newRow;
+        if (triggers == null) {
+            ByteSlice newKey = check(writer, key, newRow);
+            writer.removeOld(key, oldRow, newKey, newRow);
+            writer.writeNew(key, oldRow, newKey, newRow);
+        } else {
+            Triggers.Updated updated = triggers.update(writer, key, oldRow, newRow, columns);
+            if (updated == null) {
+                return;
+            }
+            written = updated.row();
+        }
+        @Nullable Object[] row = source.clone();
+        System.arraycopy(written, 0, row, 0, width);
+        changed(row);
     }
 
     private void write(HeldRows changes, TableWriter writer, int width) {

@@ -16,7 +16,6 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.scan.KeyReader;
-import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.ValueSize;
@@ -67,8 +66,13 @@ public final class UpsertOperator extends ChangeOperator {
 
     private long knownRowBytes;
 
-    /// With them each row is a batch of its own, since they may change any other.
     private @Nullable Triggers triggers;
+
+    /// Each row is a batch of its own where a trigger or a volatile function may read or change any other.
+    private boolean isRowByRow;
+
+    /// The size of the rows of the current batch.
+    private long batchBytes;
 
     private Set<Integer> updatedColumns = Set.of();
 
@@ -100,36 +104,34 @@ public final class UpsertOperator extends ChangeOperator {
                 triggers.begin(Event.UPDATE, updatedColumns);
             }
         }
-        HeldRows held = frame().run().hold(input);
+        isRowByRow = triggers != null || frame().run().goesRowByRow(node);
         List<Proposal> batch = new ArrayList<>();
-        long batchBytes = 0;
-        for (@Nullable Object[] given : held) {
-            Cancellation.step();
-            @Nullable Object[] row =
-                    triggers == null ? writer.own(given) : triggers.beforeInsert(given);
-            if (row == null) {
-                continue;
-            }
-            if (checksViewLate) {
-                writer.checkForTable(row);
-            } else {
-                writer.check(row);
-            }
-            batch.add(proposal(writer, row));
-            batchBytes += ValueSize.ofRow(row);
-            if (triggers != null
-                    || batch.size() == LOCK_BATCH_KEYS
-                    || batchBytes >= LOCK_BATCH_BYTES) {
-                carryOut(batch, writer);
-                batch.clear();
-                batchBytes = 0;
-            }
-        }
+        ChangeInput.forEach(node.input(), input, frame(), row -> propose(row, batch, writer));
         carryOut(batch, writer);
-        held.close();
         known.clear();
         knownRows.clear();
         written.clear();
+    }
+
+    private void propose(@Nullable Object[] given, List<Proposal> batch, TableWriter writer) {
+        Cancellation.step();
+        @Nullable Object[] row =
+                triggers == null ? writer.own(given) : triggers.beforeInsert(given);
+        if (row == null) {
+            return;
+        }
+        if (checksViewLate) {
+            writer.checkForTable(row);
+        } else {
+            writer.check(row);
+        }
+        batch.add(proposal(writer, row));
+        batchBytes += ValueSize.ofRow(row);
+        if (isRowByRow || batch.size() == LOCK_BATCH_KEYS || batchBytes >= LOCK_BATCH_BYTES) {
+            carryOut(batch, writer);
+            batch.clear();
+            batchBytes = 0;
+        }
     }
 
     private Proposal proposal(TableWriter writer, @Nullable Object[] row) {
@@ -155,7 +157,7 @@ public final class UpsertOperator extends ChangeOperator {
     private void learn(List<Proposal> batch) {
         knownRows.clear();
         knownRowBytes = 0;
-        if (!conflict.updates() || triggers != null) {
+        if (!conflict.updates() || isRowByRow) {
             // Rows that exist are not locked, so write memory does not limit how many keys would
             // gather here.
             known.clear();
@@ -291,13 +293,12 @@ public final class UpsertOperator extends ChangeOperator {
         }
         @Nullable Object[] oldRow = writer.decode(oldKey, valueOf(oldKey));
         @Nullable Object[] both = RowArrays.joined(oldRow, proposal.row());
-        if (!frame().passes(conflict.filter(), both)) {
+        if (conflict.filter() != null
+                && !transaction.beforeStatement(() -> frame().passes(conflict.filter(), both))) {
             return;
         }
-        @Nullable Object[] newRow = Arrays.copyOf(oldRow, oldRow.length);
-        for (int i = 0; i < conflict.positions().length; i++) {
-            newRow[conflict.positions()[i]] = frame().evaluate(conflict.values().get(i), both);
-        }
+        @Nullable Object[] newRow =
+                transaction.beforeStatement(() -> assigned(both, oldRow.length));
         if (triggers != null) {
             Triggers.Updated updated =
                     triggers.update(writer, oldKey, oldRow, newRow, updatedColumns);
@@ -319,6 +320,14 @@ public final class UpsertOperator extends ChangeOperator {
         }
         wrote(newKey, writer.arbiters(conflict, newKey, newRow));
         changed(withXmax(newRow, true));
+    }
+
+    private @Nullable Object[] assigned(@Nullable Object[] both, int width) {
+        @Nullable Object[] newRow = Arrays.copyOf(both, width);
+        for (int i = 0; i < conflict.positions().length; i++) {
+            newRow[conflict.positions()[i]] = frame().evaluate(conflict.values().get(i), both);
+        }
+        return newRow;
     }
 
     /// RETURNING finds `xmax` behind the columns.

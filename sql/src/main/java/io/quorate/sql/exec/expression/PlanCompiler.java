@@ -38,6 +38,13 @@ public final class PlanCompiler {
     /// How many nodes and expressions with side effects were met so far.
     private int effects;
 
+    /// See [Evaluators#mayCallVolatileRoutine].
+    private final Set<PlanNode> withRoutineCalls =
+            Collections.newSetFromMap(new IdentityHashMap<>(0));
+
+    /// How many calls of volatile routines were met so far, and common tables, which may hide one.
+    private int routineCalls;
+
     private boolean changesSettings;
     private boolean callsVolatileRoutine;
 
@@ -49,7 +56,8 @@ public final class PlanCompiler {
         return new Evaluators(
                 compiler.compiled,
                 compiler.changesSettings ? new Batching() : compiler.batching,
-                compiler.callsVolatileRoutine);
+                compiler.callsVolatileRoutine,
+                compiler.callsVolatileRoutine ? compiler.withRoutineCalls : Set.of());
     }
 
     public static Evaluators compile(ConversionPlan conversion) {
@@ -57,13 +65,15 @@ public final class PlanCompiler {
         compiler.scalars(conversion.columns());
         compiler.generated(conversion.generated());
         compiler.checks(conversion.checks());
-        return new Evaluators(compiler.compiled, compiler.batching, compiler.callsVolatileRoutine);
+        return new Evaluators(
+                compiler.compiled, compiler.batching, compiler.callsVolatileRoutine, Set.of());
     }
 
     public static Evaluators compileGenerated(List<PlanNode.GeneratedColumn> columns) {
         PlanCompiler compiler = new PlanCompiler();
         compiler.generated(columns);
-        return new Evaluators(compiler.compiled, compiler.batching, compiler.callsVolatileRoutine);
+        return new Evaluators(
+                compiler.compiled, compiler.batching, compiler.callsVolatileRoutine, Set.of());
     }
 
     private void node(PlanNode node) {
@@ -72,6 +82,7 @@ public final class PlanCompiler {
 
     private void node(PlanNode node, Demands.Demand demand) {
         int effectsBefore = effects;
+        int routineCallsBefore = routineCalls;
         demands.forEachPart(node, demand, this::node);
         if (node instanceof PlanNode.LockRows lock
                 && demand != Demands.Demand.UNKNOWN
@@ -130,6 +141,10 @@ public final class PlanCompiler {
         }
         if (effects == effectsBefore + 1) {
             withOneEffect.add(node);
+        }
+        routineCalls += node instanceof PlanNode.CommonScan ? 1 : 0;
+        if (routineCalls > routineCallsBefore) {
+            withRoutineCalls.add(node);
         }
     }
 
@@ -244,7 +259,10 @@ public final class PlanCompiler {
         }
         if (Exprs.hasSideEffects(scalar.expr())) {
             effects++;
-            callsVolatileRoutine |= Exprs.callsRoutine(scalar.expr());
+            if (Exprs.callsRoutine(scalar.expr())) {
+                callsVolatileRoutine = true;
+                routineCalls++;
+            }
         }
         if (compiled.containsKey(scalar)) {
             return this;

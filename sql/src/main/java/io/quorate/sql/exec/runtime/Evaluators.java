@@ -1,20 +1,25 @@
 package io.quorate.sql.exec.runtime;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import java.util.IdentityHashMap;
+import java.util.Set;
 
 /// The compiled forms of a plan's expressions. Immutable, and shared by all runs of the plan.
 public final class Evaluators {
     private final IdentityHashMap<Scalar, Evaluator> compiled;
     private final Batching batching;
     private final boolean callsVolatileRoutine;
+    private final Set<PlanNode> withRoutineCalls;
 
     /// @param compiled must not be changed afterwards, nor `batching`
     public Evaluators(
             IdentityHashMap<Scalar, Evaluator> compiled,
             Batching batching,
-            boolean callsVolatileRoutine) {
+            boolean callsVolatileRoutine,
+            Set<PlanNode> withRoutineCalls) {
+        this.withRoutineCalls = withRoutineCalls;
         this.callsVolatileRoutine = callsVolatileRoutine;
         this.batching = batching;
         this.compiled = compiled;
@@ -22,6 +27,11 @@ public final class Evaluators {
 
     public boolean callsVolatileRoutine() {
         return callsVolatileRoutine;
+    }
+
+    /// Whether the node, or one below it, may call a user's volatile function.
+    boolean mayCallVolatileRoutine(PlanNode node) {
+        return callsVolatileRoutine && withRoutineCalls.contains(node);
     }
 
     Batching batching() {

@@ -88,6 +88,12 @@ public final class Run {
         return pending != null;
     }
 
+    /// Whether the node must not compute a row before the earlier ones are written, because a volatile function in it or
+    /// below it would miss them.
+    public boolean goesRowByRow(PlanNode node) {
+        return pending == null && evaluators.mayCallVolatileRoutine(node);
+    }
+
     /// All changes are made: writes what waited for that.
     public void writePending() {
         if (pending != null) {

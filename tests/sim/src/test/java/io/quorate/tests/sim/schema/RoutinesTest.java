@@ -63,6 +63,48 @@ class RoutinesTest {
     }
 
     @Test
+    void aChangeThatGoesRowByRowKeepsItsSnapshotAndLosesNoRow() {
+        Scenario.Connection a = cluster.connect(1);
+        Scenario.Connection b = cluster.connect(2);
+        a.run(
+                """
+                CREATE TABLE t (id int PRIMARY KEY, n int, u int UNIQUE); INSERT INTO t VALUES (1, 1, 1), (2, 1, 2), (3, 1, 3); \
+                CREATE FUNCTION total() RETURNS bigint LANGUAGE sql AS 'SELECT sum(n) FROM t'; \
+                CREATE FUNCTION drop_next(int) RETURNS boolean LANGUAGE sql AS 'DELETE FROM t WHERE id = $1 + 1 RETURNING true'\
+                """);
+        for (String taking : new String[] {"id = id + 1", "u = u + 1"}) {
+            for (String change :
+                    new String[] {
+                        "UPDATE t SET " + taking + " WHERE total() > 0",
+                        "UPDATE t SET " + taking + ", n = total()",
+                        "MERGE INTO t USING generate_series(1, 3) g ON id = g WHEN MATCHED THEN UPDATE SET n = total(), "
+                                + taking
+                    }) {
+                assertThat(b.query(change)).as(change).isEqualTo("ERROR 23505");
+                b.run("BEGIN");
+                assertThat(b.query(change)).as(change).isEqualTo("ERROR 23505");
+                b.run("ROLLBACK");
+            }
+        }
+        assertThat(b.query("UPDATE t SET n = 0 WHERE drop_next(id)")).isEqualTo("ERROR 27000");
+
+        a.run("BEGIN; UPDATE t SET n = 2 WHERE id = 3");
+        var update =
+                b.startBlocked(
+                        "UPDATE t SET id = id + 10, n = total() * 10 + (SELECT sum(n) FROM t x WHERE x.id <= t.id) WHERE total() < 900");
+        a.run("COMMIT");
+        assertThat(cluster.promptly(update)).isEmpty();
+        assertThat(a.query("SELECT id, n FROM t ORDER BY id")).isEqualTo("11|41 12|442 13|4854");
+
+        a.run("BEGIN; UPDATE t SET n = 1");
+        a.run(
+                "INSERT INTO t SELECT id + 10, total() + (SELECT count(*) FROM t x WHERE x.id >= t.id) FROM t");
+        assertThat(a.query("DELETE FROM t WHERE total() > 30 RETURNING id, n"))
+                .isEqualTo("11|1 12|1 13|1 21|6 22|11");
+        a.run("COMMIT");
+    }
+
+    @Test
     void otherGatewaysFollowDefinitionsAndConflictingOnesWait() {
         Scenario.Connection a = cluster.connect(1);
         Scenario.Connection b = cluster.connect(2);

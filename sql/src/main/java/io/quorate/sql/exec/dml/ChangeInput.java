@@ -1,0 +1,43 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.txn.api.Transaction;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the input of a change so that its scans, subqueries and stable functions do not see what the change writes.
+final class ChangeInput {
+    private ChangeInput() {}
+
+    /// Reads all rows before the first action, unless a volatile function must see what the earlier actions wrote.
+    static void forEach(
+            PlanNode plan, Operator input, Frame frame, Consumer<@Nullable Object[]> action) {
+        if (!frame.run().goesRowByRow(plan)) {
+            try (HeldRows rows = frame.run().hold(input)) {
+                rows.forEach(action);
+            }
+            return;
+        }
+        Transaction transaction = frame.context().transaction();
+        Supplier<Optional<@Nullable Object[]>> next = () -> Optional.ofNullable(input.next());
+        // COPY has written earlier rows by now, and a trigger may have.
+        transaction.beforeStatement(() -> {
+            input.open();
+            return input;
+        });
+        try {
+            for (Optional<@Nullable Object[]> row = transaction.beforeStatement(next);
+                    row.isPresent();
+                    row = transaction.beforeStatement(next)) {
+                action.accept(row.get());
+            }
+        } finally {
+            input.close();
+        }
+    }
+}
