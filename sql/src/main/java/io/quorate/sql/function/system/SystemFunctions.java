@@ -177,7 +177,8 @@ public final class SystemFunctions {
         registry.function(
                 "to_regnamespace", (c, a) -> names(c).oidOf(SqlType.REGNAMESPACE, textAt(a, 0)));
         registry.function(
-                "to_regprocedure", (c, a) -> names(c).oidOf(SqlType.REGPROCEDURE, textAt(a, 0)));
+                "to_regprocedure",
+                (c, a) -> names(c).oidOf(SqlType.REGPROCEDURE, signature(textAt(a, 0))));
         registry.function("to_regproc", (c, a) -> names(c).oidOf(SqlType.REGPROC, textAt(a, 0)));
         registry.function("to_regclass", (c, a) -> names(c).oidOf(SqlType.REGCLASS, textAt(a, 0)));
         registry.function("to_regtype", (c, a) -> names(c).oidOf(SqlType.REGTYPE, textAt(a, 0)));
@@ -227,5 +228,15 @@ public final class SystemFunctions {
             low = low << 8 | random[i + 8] & 0xff;
         }
         return new UUID(high & ~0xf000L | 0x4000L, low & ~(3L << 62) | 1L << 63);
+    }
+
+    /// A cast to `regprocedure` also takes a bare name, as in earlier releases.
+    private static String signature(String text) {
+        if (!text.contains("(") || !text.strip().endsWith(")")) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TEXT_REPRESENTATION,
+                    "expected a " + (text.contains("(") ? "right" : "left") + " parenthesis");
+        }
+        return text;
     }
 }
