@@ -112,18 +112,35 @@ class ManualTest {
         }
     }
 
-    /// Sends the statements one by one, as psql does. A semicolon at the end of a line ends one.
+    /// Sends the statements one by one, as psql does.
     private static void runExamples(Statement statement, Path page, String schema)
             throws IOException, SQLException {
         statement.execute("CREATE SCHEMA " + schema);
         statement.execute("SET search_path = " + schema);
         for (MatchResult block : find(SQL, page)) {
-            for (String sql : block.group(1).split("; *(--.*)?\n")) {
+            for (String sql : statementsOf(block.group(1))) {
                 assertThatCode(() -> statement.execute(sql))
                         .as("%s", sql)
                         .doesNotThrowAnyException();
             }
         }
+    }
+
+    /// A semicolon at the end of a line ends one, unless it is between dollar quotes.
+    private static List<String> statementsOf(String block) {
+        List<String> statements = new ArrayList<>();
+        String open = "";
+        for (String part : block.split("; *(--.*)?\n")) {
+            open += part;
+            if (open.split("\\$\\$", -1).length % 2 == 1) {
+                statements.add(open);
+                open = "";
+            } else {
+                open += ";\n";
+            }
+        }
+        assertThat(open).as("an open dollar quote").isEmpty();
+        return statements;
     }
 
     private static String anchor(String heading) {
