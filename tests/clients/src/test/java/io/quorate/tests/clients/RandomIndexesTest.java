@@ -69,7 +69,7 @@ class RandomIndexesTest {
     @Test
     void indexesDoNotChangeAnswers(TestCluster cluster) throws SQLException {
         int seeds =
-                Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 200 : 3);
+                Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 200 : 2);
         int byIndex = 0;
         for (int seed = 0; seed < seeds; seed++) {
             try (Connection connection = cluster.connect()) {

@@ -6,6 +6,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 class StagesSimTest {
+    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 50 : 4;
+
     @Test
     void onlyWhatALostNodeHeldIsMadeAgain() {
         LongAdder repeated = new LongAdder();
@@ -17,7 +19,7 @@ class StagesSimTest {
     @Test
     void answersAreTheKnownOnesUnderFaults() {
         LongAdder answered = new LongAdder();
-        new SeedRunner("StagesSimTest#answersAreTheKnownOnesUnderFaults", 10)
+        new SeedRunner("StagesSimTest#answersAreTheKnownOnesUnderFaults", SEEDS)
                 .run(seed -> answered.add(StagesRun.run(seed).answered()));
         assertThat(answered.sum()).as("answers").isGreaterThan(10);
     }

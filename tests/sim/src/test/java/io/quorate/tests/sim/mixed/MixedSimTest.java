@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MixedSimTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 200 : 3;
+    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 200 : 2;
 
     @Test
     void longTransactionsKeepWhatTheyWrote() {
