@@ -41,6 +41,17 @@ public final class SchemaPin {
         tableVersions.merge(table.oid(), table.version(), Math::min);
     }
 
+    /// The versions of the written tables so far, by oid.
+    public synchronized Map<Long, Integer> written() {
+        return Map.copyOf(tableVersions);
+    }
+
+    /// Nothing was written since [#written] gave these.
+    public synchronized void restoreWritten(Map<Long, Integer> earlier) {
+        tableVersions.clear();
+        tableVersions.putAll(earlier);
+    }
+
     /// Throws SERIALIZATION_FAILURE if a written table is gone, no longer accepts the writes, or is blocked.
     ///
     /// @param isBlocked which blocks count

@@ -9,6 +9,7 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Statements that are forwarded together, with their table locks and schema pins.
@@ -21,10 +22,12 @@ final class Batch {
     private final Schema schema;
     private final List<Candidate> statements = new ArrayList<>(1);
 
-    /// For each statement, the table locks before it.
-    private final List<Integer> lockMarks = new ArrayList<>(1);
+    /// For each statement, the table locks and pins before it.
+    private final List<Mark> marks = new ArrayList<>(1);
 
     private long bytes;
+
+    private record Mark(int locks, Map<Long, Integer> written) {}
 
     Batch(SessionScope session, StatementPlanner planner, Schema schema) {
         this.session = session;
@@ -54,7 +57,7 @@ final class Batch {
     boolean add(Candidate statement) {
         bytes += statement.bytes();
         PhysicalPlan plan = statement.plan().physical();
-        int mark = transactions.locks().mark();
+        Mark mark = new Mark(transactions.locks().mark(), transactions.guard().markWritten());
         boolean isAdmitted = false;
         try {
             transactions.forLeaves(schema);
@@ -64,21 +67,26 @@ final class Batch {
                             && transactions.guard().admitForwarded(schema, plan);
         } finally {
             if (!isAdmitted) {
-                transactions.locks().rollbackTo(mark);
+                restore(mark);
             }
         }
         if (isAdmitted) {
             statements.add(statement);
-            lockMarks.add(mark);
+            marks.add(mark);
         }
         return isAdmitted;
     }
 
-    /// Drops the later statements with their table locks. They take them again in their turn.
+    /// Drops the later statements with their table locks and pins. They take them again in their turn.
     void keepFirst(int count) {
         if (count < statements.size()) {
-            transactions.locks().rollbackTo(lockMarks.get(count));
+            restore(marks.get(count));
             statements.subList(count, statements.size()).clear();
         }
+    }
+
+    private void restore(Mark mark) {
+        transactions.guard().restoreWritten(mark.written());
+        transactions.locks().rollbackTo(mark.locks());
     }
 }

@@ -136,9 +136,27 @@ public final class SchemaGuard {
             pin.requireValidIn(bound.catalog(), _ -> false);
         }
         List<TableDescriptor> written = shared(bound, lockedBy(plan));
+        // A version may have come while the locks were requested. Its job has not waited for this
+        // writer.
+        if (!areIn(schemas.catalog(), written)) {
+            return false;
+        }
         noteReads(bound, plan.access().scanned());
         noteReads(bound, written);
         return pinAll(written);
+    }
+
+    /// The versions of the tables that are pinned for writing.
+    public Map<Long, Integer> markWritten() {
+        return pin == null ? Map.of() : pin.written();
+    }
+
+    /// Unpins the tables of statements that did not run. A schema change does not wait for a writer without a table lock, so
+    /// its pin could become outdated.
+    public void restoreWritten(Map<Long, Integer> mark) {
+        if (pin != null) {
+            pin.restoreWritten(mark);
+        }
     }
 
     private boolean isOutdated(Schema bound) {
