@@ -341,7 +341,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
             return row -> columns.fill(row, first);
         }
         RightsDescriptor rights = changes().known().rights(table.oid());
-        // Whoever rebuilds an index must not lend privileges to the functions that its owner chose.
+        // Index functions run as the table's owner, not with the caller's privileges.
         long role = rights == null ? principal().oid() : rights.owner();
         ExecutionContext[] context = {first};
         return row -> {
