@@ -84,7 +84,7 @@ final class RootExecution implements Execution {
             if (plain instanceof CommonOperators.WithOperator with) {
                 with.finish();
             }
-            run.writePending();
+            run.finishChanges();
             ConstraintChecker.checkStatement(frame);
             close();
         } else {

@@ -139,7 +139,9 @@ final class MemoryStore implements TransactionManager {
         }
 
         @Override
-        public void showNestedWrites() {}
+        public void showNestedWrites() {
+            earlier = null;
+        }
 
         @Override
         public boolean isWrittenByNested(ByteSlice key) {

@@ -39,6 +39,10 @@ public final class DeleteOperator extends ChangeOperator {
                 source -> {
                     Cancellation.step();
                     ByteSlice key = TargetRows.keyAt(source, width);
+                    if (frame().run().isWritten(key)) {
+                        // A subquery in RETURNING has made another part of the statement write it.
+                        return;
+                    }
                     @Nullable Object[] row = Arrays.copyOf(source, width);
                     if (triggers == null) {
                         writer.delete(key, row);

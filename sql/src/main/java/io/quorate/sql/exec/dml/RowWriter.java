@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DuplicateKey;
+import io.quorate.sql.exec.dml.TableWriter.Arbiter;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.NestedChanges;
 import io.quorate.sql.plan.PlanNode;
@@ -321,7 +322,7 @@ final class RowWriter implements TableWriter {
     private void requireCurrent(ByteSlice key, @Nullable Object[] row, String verb) {
         if (NestingTransaction.isWrittenByNested(transaction, key)) {
             NestingTransaction.showNestedWrites(transaction);
-            if (!rows.rowValue(row).equals(transaction.get(key))) {
+            if (!rows.rowValue(row).equals(frame.run().latest().get(key))) {
                 throw NestedChanges.alreadyModified(verb);
             }
         }
@@ -343,7 +344,8 @@ final class RowWriter implements TableWriter {
     private void removeEntry(IndexDescriptor index, IndexEntry entry, ByteSlice rowKey) {
         if (index.isBeingBuilt()) {
             ByteSlice stored =
-                    transaction
+                    frame.run()
+                            .latest()
                             .lock(List.of(entry.key()), RowLock.UPDATE, WaitPolicy.WAIT)
                             .getFirst()
                             .value();

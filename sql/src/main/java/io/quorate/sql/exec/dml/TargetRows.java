@@ -51,7 +51,7 @@ final class TargetRows implements AutoCloseable {
     /// step.
     static TargetRows of(PlanNode plan, Operator input, int keySlot, RowLock mode, Frame frame) {
         // Locking first may move the snapshot on, which the other changes of the statement share.
-        ByteSlice only = frame.run().putsWritesOff() ? null : onlyKey(plan, frame);
+        ByteSlice only = frame.run().hasSeveralChanges() ? null : onlyKey(plan, frame);
         if (only != null) {
             return lockFirst((PlanNode.IndexScan) plan, only, keySlot, mode, frame);
         }
@@ -59,7 +59,7 @@ final class TargetRows implements AutoCloseable {
                 plan instanceof PlanNode.TableScan || plan instanceof PlanNode.IndexScan;
         return comesOnce
                         && frame.context().transaction().isOptimistic()
-                        && !frame.run().putsWritesOff()
+                        && !frame.run().hasSeveralChanges()
                 ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
                 : read(input, keySlot, mode, PlainScans.isPlain(plan), frame);
     }
@@ -87,7 +87,7 @@ final class TargetRows implements AutoCloseable {
                     frame,
                     row -> {
                         ByteSlice key = keyAt(row, keySlot);
-                        if (seen.add(key)) {
+                        if (!frame.run().isWritten(key) && seen.add(key)) {
                             seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
                             if (lockBetweenWrites(key, mode, frame)) {
                                 action.accept(row);

@@ -11,6 +11,7 @@ import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,9 @@ public final class UpdateOperator extends ChangeOperator {
         int width = newRow.length;
         ByteSlice key = key(source[width]);
         @Nullable Object[] oldRow = Arrays.copyOf(source, width);
+        if (frame().run().isWritten(key)) {
+            return;
+        }
         @Nullable Object[] written = newRow;
         if (triggers == null) {
             ByteSlice newKey = check(writer, key, newRow);
@@ -113,12 +117,24 @@ public final class UpdateOperator extends ChangeOperator {
     }
 
     private void write(HeldRows changes, TableWriter writer, int width) {
+        // A subquery in SET may have made another part of the statement write a row first.
+        BitSet taken = new BitSet(0);
+        int index = 0;
         for (@Nullable Object[] change : changes) {
             Change each = changeOf(change, width);
             Cancellation.step();
-            writer.removeOld(each.oldKey(), each.oldRow(), each.newKey(), each.newRow());
+            if (frame().run().isWritten(each.oldKey())) {
+                taken.set(index);
+            } else {
+                writer.removeOld(each.oldKey(), each.oldRow(), each.newKey(), each.newRow());
+            }
+            index++;
         }
+        index = 0;
         for (@Nullable Object[] change : changes) {
+            if (taken.get(index++)) {
+                continue;
+            }
             Change each = changeOf(change, width);
             Cancellation.step();
             writer.writeNew(each.oldKey(), each.oldRow(), each.newKey(), each.newRow());

@@ -90,7 +90,7 @@ public final class UpsertOperator extends ChangeOperator {
         checksViewLate =
                 !checks.isEmpty()
                         && checks.stream().allMatch(check -> check.kind() == BoundCheck.Kind.VIEW);
-        this.transaction = frame.context().transaction();
+        this.transaction = frame.run().latest();
     }
 
     @Override
@@ -173,7 +173,7 @@ public final class UpsertOperator extends ChangeOperator {
         }
         for (ByteSlice key : List.copyOf(open.keySet())) {
             if (frame().run().isWritten(key)) {
-                found(open, key, frame().run().writtenValue(key));
+                found(open, key, transaction.get(key));
             }
         }
         List<ByteSlice> unlocked =

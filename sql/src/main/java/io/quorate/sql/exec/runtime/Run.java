@@ -21,7 +21,7 @@ public final class Run {
     private final Evaluators evaluators;
     private final OperatorFactory operators;
     private final ConstraintChecks checks;
-    private final @Nullable PendingWrites pending;
+    private final @Nullable SeveralChanges several;
     private Transaction.@Nullable View view;
     private boolean hasSeveralScans;
     private Map<Long, Long> memberRows = Map.of();
@@ -41,24 +41,24 @@ public final class Run {
             Evaluators evaluators,
             OperatorFactory operators,
             ConstraintChecks checks,
-            @Nullable PendingWrites pending) {
+            @Nullable SeveralChanges several) {
         this.context = context;
         this.evaluators = evaluators;
         this.operators = operators;
         this.checks = checks;
-        this.pending = pending;
+        this.several = several;
     }
 
     /// For a statement with several changes, none of which sees what another wrote.
     public static Run ofSeveralChanges(
             ExecutionContext context, Evaluators evaluators, OperatorFactory operators) {
-        PendingWrites pending = new PendingWrites(context.transaction());
+        SeveralChanges several = new SeveralChanges(context.transaction());
         return new Run(
-                context.withTransaction(pending),
+                context.withTransaction(several),
                 evaluators,
                 operators,
                 new ConstraintChecks(),
-                pending);
+                several);
     }
 
     Evaluators evaluators() {
@@ -75,29 +75,29 @@ public final class Run {
 
     /// Whether another change of the same statement has written under the key.
     public boolean isWritten(ByteSlice key) {
-        return pending != null && pending.isWritten(key);
+        return several != null && several.isWritten(key);
     }
 
-    /// What another change of the same statement has written under the key; null for nothing.
-    public @Nullable ByteSlice writtenValue(ByteSlice key) {
-        return pending == null ? null : pending.valueOf(key);
+    /// The transaction for reads that must see all its writes, also those of this statement's other changes.
+    public Transaction latest() {
+        return several == null ? context.transaction() : several.underlying();
     }
 
-    /// Whether what is written waits for the end of the statement.
-    public boolean putsWritesOff() {
-        return pending != null;
+    /// Whether the statement changes rows inside WITH.
+    public boolean hasSeveralChanges() {
+        return several != null;
     }
 
     /// Whether the node must not compute a row before the earlier ones are written, because a volatile function in it or
     /// below it would miss them.
     public boolean goesRowByRow(PlanNode node) {
-        return pending == null && evaluators.mayCallVolatileRoutine(node);
+        return evaluators.mayCallVolatileRoutine(node);
     }
 
-    /// All changes are made: writes what waited for that.
-    public void writePending() {
-        if (pending != null) {
-            pending.write();
+    /// All changes are made, and later reads see them.
+    public void finishChanges() {
+        if (several != null) {
+            several.finish();
         }
     }
 

@@ -15,89 +15,102 @@ import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NestingTransaction;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction whose writes wait until [#write]: a statement may change rows in several places, and all
-/// of its parts are to see the rows as they were before it.
-final class PendingWrites implements InternalTransaction {
-    /// What a waiting write takes besides its key and value.
-    private static final long WRITE_BYTES = 160;
+/// The transaction as a statement sees it that changes rows in several places. All of its parts read the rows as they were
+/// before it. Its writes take effect at once, so volatile functions and triggers see them.
+final class SeveralChanges implements InternalTransaction {
+    /// What remembering a key takes besides the key.
+    private static final long KEY_BYTES = 64;
 
     private final Transaction transaction;
-    private final List<Runnable> writes = new ArrayList<>();
-    // Looked up by key only; null for what goes.
-    private final Map<ByteSlice, @Nullable ByteSlice> values = new HashMap<>();
-    private boolean written;
+
+    // Looked up by key only.
+    private final Set<ByteSlice> written = new HashSet<>();
+
+    private boolean isFinished;
     private long pinnedBytes;
 
-    PendingWrites(Transaction transaction) {
+    SeveralChanges(Transaction transaction) {
         this.transaction = transaction;
     }
 
+    Transaction underlying() {
+        return transaction;
+    }
+
     boolean isWritten(ByteSlice key) {
-        return values.containsKey(key);
+        return written.contains(key);
     }
 
-    /// What will stand under a key that is written; null for nothing.
-    @Nullable ByteSlice valueOf(ByteSlice key) {
-        return values.get(key);
-    }
-
-    /// Writes what waited, in the order in which it came. What comes later, from foreign keys, does not
-    /// wait.
-    void write() {
-        if (values.keySet().stream().anyMatch(this::isWrittenByNested)) {
-            throw NestedChanges.alreadyModified("written");
-        }
-        writes.forEach(Runnable::run);
-        writes.clear();
-        values.clear();
+    /// All parts are done. The checks and actions of foreign keys see what they wrote.
+    void finish() {
+        written.clear();
         StatementMemory.unpin(pinnedBytes);
         pinnedBytes = 0;
-        written = true;
+        isFinished = true;
+        showNestedWrites();
     }
 
-    private void later(ByteSlice key, @Nullable ByteSlice value, Runnable write) {
-        if (written) {
-            write.run();
-        } else {
-            long bytes = WRITE_BYTES + key.length() + (value == null ? 0 : value.length());
-            StatementMemory.pin(bytes);
-            pinnedBytes += bytes;
-            values.put(key, value);
-            writes.add(write);
+    private void note(ByteSlice key) {
+        if (!isFinished && written.add(key)) {
+            StatementMemory.pin(KEY_BYTES + key.length());
+            pinnedBytes += KEY_BYTES + key.length();
         }
+    }
+
+    /// A scan keeps the view with which it began.
+    private <T> T read(Supplier<T> read) {
+        return isFinished ? read.get() : transaction.beforeStatement(read);
+    }
+
+    private <T> @Nullable T readOrNull(Supplier<@Nullable T> read) {
+        return read(() -> Optional.ofNullable(read.get())).orElse(null);
+    }
+
+    private <T> T locking(List<ByteSlice> keys, Supplier<T> lock) {
+        if (keys.stream().anyMatch(written::contains)) {
+            // Once an inserted key is locked, its duplicate would not be looked for.
+            transaction.endStatement();
+        }
+        return read(lock);
     }
 
     @Override
     public void put(ByteSlice key, ByteSlice value) {
-        later(key, value, () -> transaction.put(key, value));
+        note(key);
+        transaction.put(key, value);
     }
 
     @Override
     public void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
-        later(key, value, () -> transaction.insert(key, value, duplicate));
+        note(key);
+        transaction.insert(key, value, duplicate);
     }
 
     @Override
     public void delete(ByteSlice key) {
-        later(key, null, () -> transaction.delete(key));
+        note(key);
+        transaction.delete(key);
     }
 
     @Override
     public void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
-        later(key, value, () -> transaction.overwrite(key, value, readAt));
+        note(key);
+        transaction.overwrite(key, value, readAt);
     }
 
     @Override
     public void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
-        later(key, value, () -> transaction.writeWithRow(key, value, rowKey));
+        note(key);
+        transaction.writeWithRow(key, value, rowKey);
     }
 
     /// Never: the statement has several parts, which must read one snapshot.
@@ -112,13 +125,13 @@ final class PendingWrites implements InternalTransaction {
         return false;
     }
 
-    /// None: a view of the transaction would lack the writes that still wait.
+    /// None: a view of the transaction would show the writes of other parts.
     @Override
     public @Nullable View view() {
         return null;
     }
 
-    // The rest is forwarded. Reads do not see the writes that wait.
+    // The rest is forwarded.
 
     @Override
     public Runnable suspendStatement(Nesting nesting) {
@@ -207,22 +220,22 @@ final class PendingWrites implements InternalTransaction {
 
     @Override
     public @Nullable ByteSlice get(ByteSlice key) {
-        return transaction.get(key);
+        return readOrNull(() -> transaction.get(key));
     }
 
     @Override
     public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> wanted) {
-        return transaction.getAll(wanted);
+        return read(() -> transaction.getAll(wanted));
     }
 
     @Override
     public @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> wanted, long bytesMax) {
-        return transaction.tryGetAll(wanted, bytesMax);
+        return readOrNull(() -> transaction.tryGetAll(wanted, bytesMax));
     }
 
     @Override
     public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
-        return transaction.scanEach(ranges, rowsMax);
+        return read(() -> transaction.scanEach(ranges, rowsMax));
     }
 
     @Override
@@ -242,7 +255,7 @@ final class PendingWrites implements InternalTransaction {
 
     @Override
     public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
-        return transaction.scan(range, reverse, expectedRows);
+        return read(() -> transaction.scan(range, reverse, expectedRows));
     }
 
     @Override
@@ -252,22 +265,23 @@ final class PendingWrites implements InternalTransaction {
 
     @Override
     public List<LockedRow> lock(List<ByteSlice> wanted, WaitPolicy wait) {
-        return transaction.lock(wanted, wait);
+        return locking(wanted, () -> transaction.lock(wanted, wait));
     }
 
     @Override
     public List<LockedRow> lock(List<ByteSlice> wanted, RowLock mode, WaitPolicy wait) {
-        return transaction.lock(wanted, mode, wait);
+        return locking(wanted, () -> transaction.lock(wanted, mode, wait));
     }
 
     @Override
     public BitSet lockInOrder(List<ByteSlice> wanted, RowLock mode) {
-        return transaction.lockInOrder(wanted, mode);
+        return locking(wanted, () -> transaction.lockInOrder(wanted, mode));
     }
 
     @Override
     public @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
-        return transaction.lockNewest(key, mode);
+        return locking(List.of(key), () -> Optional.ofNullable(transaction.lockNewest(key, mode)))
+                .orElse(null);
     }
 
     @Override
@@ -287,7 +301,7 @@ final class PendingWrites implements InternalTransaction {
 
     @Override
     public @Nullable ByteSlice lockNewest(ByteSlice key) {
-        return transaction.lockNewest(key);
+        return lockNewest(key, RowLock.UPDATE);
     }
 
     @Override
@@ -307,7 +321,7 @@ final class PendingWrites implements InternalTransaction {
 
     @Override
     public boolean hasWrites() {
-        return !writes.isEmpty() || transaction.hasWrites();
+        return transaction.hasWrites();
     }
 
     @Override
@@ -322,7 +336,7 @@ final class PendingWrites implements InternalTransaction {
 
     @Override
     public boolean hasTouched(KeyRange range) {
-        return values.keySet().stream().anyMatch(range::contains) || transaction.hasTouched(range);
+        return transaction.hasTouched(range);
     }
 
     @Override
