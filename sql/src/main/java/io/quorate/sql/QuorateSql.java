@@ -55,6 +55,7 @@ import io.quorate.sql.session.service.DatabaseAccess;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
+import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.TableRegionsView;
@@ -231,7 +232,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         locks,
                         new NotificationHub(env, transactions, oracle, meta::nodes),
                         monitor,
-                        regions);
+                        regions,
+                        new SessionClock(env.clock()).nowMicros());
         delegates = new Delegates(services, this::freeProcessId);
         forwarding = delegates.gateway();
         backups =

@@ -25,7 +25,11 @@ public enum AvailableExtension {
                     "uuid_ns_oid",
                     "uuid_ns_url",
                     "uuid_ns_x500")),
-    PGCRYPTO("pgcrypto", "1.3", "cryptographic functions", Set.of("gen_random_uuid")),
+    PGCRYPTO(
+            "pgcrypto",
+            "1.3",
+            "cryptographic functions",
+            Set.of("gen_random_uuid", "gen_random_bytes", "gen_salt", "crypt", "digest", "hmac")),
     /// Its view and function work without it; monitoring tools look for it all the same.
     PG_STAT_STATEMENTS(
             "pg_stat_statements",
@@ -92,12 +96,12 @@ public enum AvailableExtension {
 
     /// Whether `pg_catalog` has a function of that name, which an unqualified call means.
     private static boolean isAlsoBuiltIn(String function) {
-        return PGCRYPTO.functions.contains(function);
+        return function.equals("gen_random_uuid");
     }
 
     /// False if the text certainly calls no function of an extension.
     public static boolean mayBeCalledIn(String sql) {
-        return sql.contains("uuid");
+        return sql.contains("uuid") || PGCRYPTO.functions.stream().anyMatch(sql::contains);
     }
 
     /// The name of the schema that an extension is installed in.

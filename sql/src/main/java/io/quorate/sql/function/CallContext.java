@@ -23,6 +23,9 @@ public interface CallContext {
     /// Lets time pass; ends with 57014 when the statement is cancelled.
     void sleep(long micros);
 
+    /// Waits for a CPU slot, before a long computation that cannot pause.
+    default void takeCpuSlot() {}
+
     SessionFormat format();
 
     RandomSource random();

@@ -136,9 +136,20 @@ public final class PartitionHash {
     }
 
     private static long ofBytes(byte[] bytes) {
+        return ofBytes(bytes, SEED);
+    }
+
+    /// `hashtextextended`; the low half for the seed 0 is `hashtext`.
+    public static long ofText(String text, long seed) {
+        return ofBytes(text.getBytes(StandardCharsets.UTF_8), seed);
+    }
+
+    private static long ofBytes(byte[] bytes, long seed) {
         int initial = INITIAL + bytes.length;
-        int[] state = {initial + (int) (SEED >>> 32), initial + (int) SEED, initial};
-        mix(state);
+        int[] state = {initial + (int) (seed >>> 32), initial + (int) seed, initial};
+        if (seed != 0) {
+            mix(state);
+        }
         int whole = bytes.length - bytes.length % BLOCK_BYTES;
         for (int i = 0; i < bytes.length; i++) {
             int word = i % BLOCK_BYTES / Integer.BYTES;

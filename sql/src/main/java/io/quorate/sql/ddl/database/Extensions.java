@@ -64,9 +64,6 @@ public final class Extensions {
                 database.withExtensions(
                         Stream.concat(database.extensions().stream(), Stream.of(extension))
                                 .toList()));
-        if (available == AvailableExtension.PGCRYPTO) {
-            session.notice("01000", "extension \"pgcrypto\" provides only gen_random_uuid()");
-        }
     }
 
     private static Extension language(@Nullable String namespace) {

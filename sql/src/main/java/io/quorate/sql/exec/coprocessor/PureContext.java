@@ -38,6 +38,11 @@ public final class PureContext implements CallContext {
     }
 
     @Override
+    public void takeCpuSlot() {
+        throw noSession();
+    }
+
+    @Override
     public long statementMicros() {
         throw noSession();
     }

@@ -1,19 +1,25 @@
 package io.quorate.sql.function.json;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonFormat;
 import io.quorate.sql.json.JsonPiece;
 import io.quorate.sql.json.JsonValues;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.TypedDatum;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.sql.type.encoding.TypmodCoercion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -26,6 +32,47 @@ public final class JsonFields {
     private JsonFields() {}
 
     public static void register(Registry registry) {
+        for (String name : List.of("json_populate_record", "jsonb_populate_record")) {
+            registry.binding(
+                    name,
+                    signature ->
+                            (c, a) -> {
+                                SqlType type = rowType(signature.resultType(), name);
+                                return a[1] == null
+                                        ? a[0]
+                                        : populated(type, a[0], object(source(a[1])), c.format());
+                            });
+            registry.binding(
+                    name + "set",
+                    signature ->
+                            (c, a) -> {
+                                SqlType type = rowType(signature.resultType(), name + "set");
+                                if (a[1] == null) {
+                                    return null;
+                                }
+                                JsonPiece json = source(a[1]);
+                                String what =
+                                        name.startsWith("jsonb")
+                                                ? "a non-array"
+                                                : json instanceof JsonPiece.Scalar
+                                                        ? "a scalar"
+                                                        : "an object";
+                                List<Object> rows = new ArrayList<>();
+                                objects(json, name + "set", what)
+                                        .forEachRemaining(each -> {
+                                            Cancellation.step();
+                                            ValueSize.checkElements(
+                                                    (long) rows.size() * type.fields().size());
+                                            rows.add(
+                                                    populated(
+                                                            type,
+                                                            a[0],
+                                                            (JsonPiece) each,
+                                                            c.format()));
+                                        });
+                                return rows.iterator();
+                            });
+        }
         registry.function("json_to_record", (c, a) -> object(JsonPiece.parse(Args.textAt(a, 0))));
         registry.function("jsonb_to_record", (c, a) -> object(pieceOf(a)));
         registry.function(
@@ -44,6 +91,45 @@ public final class JsonFields {
                         a[0] == null
                                 ? null
                                 : objects(pieceOf(a), "jsonb_to_recordset", "a non-array"));
+    }
+
+    private static SqlType rowType(SqlType type, String function) {
+        if (type.kind() != TypeKind.RECORD) {
+            throw new QuorateException(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    "first argument of " + function + " must be a row type");
+        }
+        if (type.fields().isEmpty()) {
+            throw FunctionErrors.unsupported(
+                    "could not determine row type for result of " + function);
+        }
+        return type;
+    }
+
+    private static JsonPiece source(@Nullable Object json) {
+        return JsonPiece.parse(
+                json instanceof Json value ? JsonFormat.format(value) : String.valueOf(json));
+    }
+
+    /// A row with the object's members, and the fields of `base` for those that it lacks.
+    private static List<TypedDatum> populated(
+            SqlType type, @Nullable Object base, JsonPiece json, SessionFormat format) {
+        List<TypedDatum> row = new ArrayList<>();
+        for (SqlType.Field field : type.fields()) {
+            Object value =
+                    base instanceof List<?> old ? ((TypedDatum) old.get(row.size())).value() : null;
+            JsonPiece member = ((JsonPiece.Object) json).get(field.name());
+            if (member instanceof JsonPiece.Object && !field.type().fields().isEmpty()) {
+                value = populated(field.type(), value, member, format);
+            } else if (member != null) {
+                value =
+                        member.isNull()
+                                ? null
+                                : new Conversion(field.name(), format).value(member, field.type());
+            }
+            row.add(new TypedDatum(field.name(), field.type(), value));
+        }
+        return row;
     }
 
     private static JsonPiece pieceOf(@Nullable Object[] a) {
@@ -90,6 +176,10 @@ public final class JsonFields {
             String string = json instanceof JsonPiece.Scalar scalar ? scalar.string() : null;
             return switch (type.kind()) {
                 case JSON -> json.text();
+                case RECORD ->
+                        string == null
+                                ? populated(type, null, object(json), format)
+                                : read(type, string);
                 case JSONB -> JsonValues.parse(json.text());
                 case ARRAY -> string == null ? array(json, type) : read(type, string);
                 default -> read(type, string == null ? json.text() : string);
@@ -97,7 +187,7 @@ public final class JsonFields {
         }
 
         private Object read(SqlType type, String text) {
-            return TypeText.decode(type, text, format);
+            return TypmodCoercion.coerceToTypmod(type, TypeText.decode(type, text, format), false);
         }
 
         private SqlArray array(JsonPiece json, SqlType type) {

@@ -39,6 +39,7 @@ import io.quorate.sql.function.system.SystemFunctions;
 import io.quorate.sql.function.system.UuidFunctions;
 import io.quorate.sql.function.text.BytesFunctions;
 import io.quorate.sql.function.text.BytesParts;
+import io.quorate.sql.function.text.CryptoFunctions;
 import io.quorate.sql.function.text.FormatFunctions;
 import io.quorate.sql.function.text.TextFunctions;
 import io.quorate.sql.function.text.TextShapes;
@@ -81,6 +82,7 @@ final class Builtins {
         JsonPathFunctions.register(registry);
         SystemFunctions.register(registry);
         UuidFunctions.register(registry);
+        CryptoFunctions.register(registry);
         InformationFunctions.register(registry);
         UnsignedFunctions.register(registry);
         MoneyFunctions.register(registry);

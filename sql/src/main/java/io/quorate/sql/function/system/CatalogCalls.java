@@ -24,6 +24,9 @@ public final class CatalogCalls {
             List.of(
                     "acldefault",
                     "aclexplode",
+                    "inet_client_addr",
+                    "inet_client_port",
+                    "pg_postmaster_start_time",
                     "has_any_column_privilege",
                     "has_column_privilege",
                     "has_database_privilege",

@@ -3,14 +3,27 @@ package io.quorate.sql.function.system;
 import static io.quorate.sql.function.registry.Args.longAt;
 import static io.quorate.sql.function.registry.Args.numericAt;
 
+import io.quorate.sql.function.registry.Args;
+import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/// `pg_size_pretty`.
+/// `pg_size_pretty` and its inverse, `pg_size_bytes`.
 final class SizeFunctions {
     private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB", "PB");
+    private static final List<String> INPUT_UNITS =
+            List.of("", "bytes", "kb", "mb", "gb", "tb", "pb");
+    private static final Pattern SIZE =
+            Pattern.compile(
+                    "\\s*+([-+]?(?:\\d++\\.?\\d*+|\\.\\d++)(?:[eE][-+]?\\d++)?)\\s*+(\\w*+)\\s*+");
     private static final int BITS_PER_UNIT = 10;
 
     /// A size is shown in the first unit of which it has fewer than this.
@@ -19,8 +32,22 @@ final class SizeFunctions {
     private SizeFunctions() {}
 
     static void register(Registry registry) {
+        registry.function("pg_size_bytes", (c, a) -> parse(Args.textAt(a, 0)));
         registry.function("pg_size_pretty", (c, a) -> pretty(Numeric.of(longAt(a, 0))));
         registry.function("pg_size_pretty_numeric", (c, a) -> pretty(numericAt(a, 0)));
+    }
+
+    private static long parse(String text) {
+        Matcher size = SIZE.matcher(text);
+        int unit =
+                size.matches() ? INPUT_UNITS.indexOf(size.group(2).toLowerCase(Locale.ROOT)) : -1;
+        if (unit < 0) {
+            throw FunctionErrors.invalidParameter("invalid size: \"" + text + "\"");
+        }
+        Numeric amount =
+                (Numeric) TypeText.decode(SqlType.NUMERIC, size.group(1), SessionFormat.DEFAULT);
+        return amount.multiply(Numeric.of(1L << (BITS_PER_UNIT * Math.max(0, unit - 1))))
+                .toLong(SqlType.INT8, Long.MIN_VALUE, Long.MAX_VALUE);
     }
 
     private static String pretty(Numeric bytes) {

@@ -12,6 +12,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.datetime.DateTimeArithmetic;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.partition.PartitionHash;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -38,6 +39,9 @@ public final class SystemFunctions {
         sequences(registry);
         sleeping(registry);
         LockFunctions.register(registry);
+        registry.function("hashtext", (c, a) -> (long) (int) PartitionHash.ofText(textAt(a, 0), 0));
+        registry.function(
+                "hashtextextended", (c, a) -> PartitionHash.ofText(textAt(a, 0), longAt(a, 1)));
         registry.function("gen_random_uuid", (c, a) -> randomUuid(c));
     }
 

@@ -9,8 +9,11 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.system.PrivilegeFunctions;
 import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.system.StatementsView;
+import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.Transaction;
+import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +29,18 @@ public final class CatalogCalls {
 
     @Nullable Object call(
             String function, @Nullable Object[] arguments, Schema schema, Transaction transaction) {
+        InetSocketAddress peer = session.login().client().address();
         return switch (function) {
             case "quorate_txn_status" -> outcomeOf(String.valueOf(arguments[0]));
+            case "inet_client_addr" ->
+                    peer != null
+                            ? TypeText.decode(
+                                    NetworkTypes.INET,
+                                    peer.getAddress().getHostAddress().split("%", 2)[0],
+                                    session.format())
+                            : null;
+            case "inet_client_port" -> peer != null ? Long.valueOf(peer.getPort()) : null;
+            case "pg_postmaster_start_time" -> services.startMicros();
             case "pg_export_snapshot" -> exportSnapshot(schema, transaction);
             case "pg_stat_statements_reset" -> {
                 StatementsView.reset(services.monitor(), session.principal(), arguments);

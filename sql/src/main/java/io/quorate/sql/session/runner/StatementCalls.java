@@ -118,6 +118,12 @@ record StatementCalls(
     }
 
     @Override
+    public void takeCpuSlot() {
+        functions.env().tasks().letOthersRun();
+        Cancellation.check();
+    }
+
+    @Override
     public RandomSource random() {
         return functions.env().random();
     }

@@ -45,4 +45,5 @@ public record Services(
         ClusterLocks locks,
         NotificationHub notifications,
         StatementMonitor monitor,
-        RegionClient regions) {}
+        RegionClient regions,
+        long startMicros) {}
