@@ -55,9 +55,7 @@ public final class QueryBinder {
         RowLocks locks = new RowLocks(query, lock, binding);
         CommonTables commonTables = new CommonTables(binding, this, scope);
         Scope inner = commonTables.define(query.with());
-        if (query.withTies()) {
-            throw Errors.unsupported("WITH TIES", query.position());
-        }
+
         BoundRel body =
                 switch (query.body()) {
                     case Query.Select select ->
@@ -386,6 +384,9 @@ public final class QueryBinder {
     private Rel limited(Rel rel, Query query, Scope scope) {
         Expr limit = count(query.limit(), Place.LIMIT, scope);
         Expr offset = count(query.offset(), Place.OFFSET, scope);
+        if (query.withTies() && limit != null) {
+            return new Ties(binding, query, limit, offset).limit(rel);
+        }
         return limit == null && offset == null ? rel : new Rel.Limit(rel, limit, offset);
     }
 
