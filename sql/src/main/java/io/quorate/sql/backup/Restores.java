@@ -13,6 +13,7 @@ import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.BackupService;
 import io.quorate.sql.backup.RestoreState.Phase;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.store.CatalogImage;
@@ -114,6 +115,12 @@ final class Restores {
         return own.dryRun(transaction -> {
             CatalogImage.replace(store, transaction, rowsOf(catalog));
             Catalog restored = store.load(transaction);
+            if (env.clusterVersion() < IndexDescriptor.NULLS_CLUSTER_VERSION
+                    && restored.tables().stream()
+                            .flatMap(each -> each.indexes().stream())
+                            .anyMatch(IndexDescriptor::nullsNotDistinct)) {
+                throw IndexDescriptor.clusterTooOld();
+            }
             if (env.clusterVersion() < RoutineDescriptor.CLUSTER_VERSION
                     && restored.scopes().values().stream()
                             .anyMatch(each -> !each.routines().isEmpty())) {

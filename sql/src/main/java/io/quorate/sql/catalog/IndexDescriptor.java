@@ -1,6 +1,8 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,7 +36,11 @@ public record IndexDescriptor(
         Deferral deferral,
         List<Integer> includedIds,
         List<ColumnOrder> orders,
-        State state) {
+        State state,
+        boolean nullsNotDistinct) {
+    /// The first that knows NULLS NOT DISTINCT.
+    public static final int NULLS_CLUSTER_VERSION = 3;
+
     /// How far a concurrent build or drop has come. Adjacent states may be in use at the same time.
     public enum State {
         /// Writers remove entries and add none.
@@ -80,7 +86,8 @@ public record IndexDescriptor(
                 Deferral.NOT_DEFERRABLE,
                 List.of(),
                 Collections.nCopies(columnIds.size(), ColumnOrder.ASCENDING),
-                State.VALID);
+                State.VALID,
+                false);
     }
 
     public IndexDescriptor {
@@ -126,6 +133,17 @@ public record IndexDescriptor(
 
     public IndexDescriptor withOrders(List<ColumnOrder> newOrders) {
         return RecordCopy.of(this).set(IndexDescriptor::orders).to(newOrders).build();
+    }
+
+    public IndexDescriptor withNullsNotDistinct(boolean areEqual) {
+        return RecordCopy.of(this).set(IndexDescriptor::nullsNotDistinct).to(areEqual).build();
+    }
+
+    public static QuorateException clusterTooOld() {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "NULLS NOT DISTINCT needs cluster version " + NULLS_CLUSTER_VERSION)
+                .withHint("Upgrade all nodes first.");
     }
 
     public IndexDescriptor withState(State newState) {

@@ -106,12 +106,12 @@ final class IndexCheck {
         return count;
     }
 
-    /// Null if a column is NULL.
+    /// Null if a NULL makes the row distinct from all others.
     private @Nullable ByteSlice uniqueKey(@Nullable Object[] row) {
         @Nullable Object[] values = new Object[positions.length];
         for (int i = 0; i < values.length; i++) {
             values[i] = row[positions[i]];
-            if (values[i] == null) {
+            if (values[i] == null && !index.nullsNotDistinct()) {
                 return null;
             }
         }

@@ -182,7 +182,7 @@ public final class TableRows {
             KeyParts.encode(typeAt(position), index.orders().get(i), row[position], out);
         }
         ByteSlice reference = Keys.withoutPrefix(rowKey);
-        boolean unique = index.unique() && !hasNull;
+        boolean unique = index.unique() && (!hasNull || index.nullsNotDistinct());
         if (!unique) {
             out.putRaw(reference);
         }

@@ -81,6 +81,11 @@ public final class DescriptorCodec {
 
     private static final int VIEW_SECURITY_SINCE = 14;
 
+    /// The flags of an index. The second is set from cluster version 3 on.
+    private static final int UNIQUE = 1;
+
+    private static final int NULLS_NOT_DISTINCT = 2;
+
     /// Bits that say what a user's type is.
     private static final int IS_ARRAY = 1;
 
@@ -420,7 +425,9 @@ public final class DescriptorCodec {
         out.putVarLong(index.oid());
         out.putVarInt(index.keyId());
         out.putString(index.name());
-        out.putBoolean(index.unique());
+        out.putByte(
+                (index.unique() ? UNIQUE : 0)
+                        | (index.nullsNotDistinct() ? NULLS_NOT_DISTINCT : 0));
         out.putBoolean(index.primary());
         writeList(index.columnIds(), out, (id, to) -> to.putVarInt(id));
         writeOptional(index.constraint() == null ? null : ByteSlice.utf8(index.constraint()), out);
@@ -442,7 +449,8 @@ public final class DescriptorCodec {
         long oid = in.getVarLong();
         int keyId = in.getVarInt();
         String name = in.getString();
-        boolean unique = in.getBoolean();
+        int flags = in.getByte();
+        boolean unique = (flags & UNIQUE) != 0;
         boolean primary = in.getBoolean();
         List<Integer> columnIds = readList(in, ByteReader::getVarInt);
         ByteSlice constraint = readOptional(in);
@@ -461,7 +469,8 @@ public final class DescriptorCodec {
                 readDeferral(in, version),
                 version < INCLUDED_SINCE ? List.of() : readList(in, ByteReader::getVarInt),
                 readOrders(in, version, columnIds.size()),
-                readState(in, version));
+                readState(in, version),
+                (flags & NULLS_NOT_DISTINCT) != 0);
     }
 
     private static IndexDescriptor.State readState(ByteReader in, int version) {

@@ -199,6 +199,7 @@ final class InheritedParts {
                 index.deferral(),
                 index.isPartial(),
                 index.orders(),
+                index.nullsNotDistinct(),
                 Stream.concat(table.columnsOf(index).stream(), predicate)
                         .map(column ->
                                 List.of(

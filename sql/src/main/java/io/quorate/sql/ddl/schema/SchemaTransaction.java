@@ -340,6 +340,12 @@ public final class SchemaTransaction {
                 !parent.isPartitioned());
     }
 
+    public void requireNullsNotDistinct() {
+        if (manager.env().clusterVersion() < IndexDescriptor.NULLS_CLUSTER_VERSION) {
+            throw IndexDescriptor.clusterTooOld();
+        }
+    }
+
     /// Whether descriptors may have an [Inheritance].
     public boolean allowsInheritance() {
         return manager.env().clusterVersion() >= Inheritance.CLUSTER_VERSION;

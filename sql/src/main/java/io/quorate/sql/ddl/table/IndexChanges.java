@@ -124,6 +124,7 @@ public final class IndexChanges {
                                 null,
                                 predicateId)
                         .including(includedIds(statement, table))
+                        .withNullsNotDistinct(statement.nullsNotDistinct())
                         .withOrders(
                                 statement.elements().stream().map(IndexChanges::orderOf).toList());
         TableDescriptor widened =
@@ -253,7 +254,9 @@ public final class IndexChanges {
             names.add(table.columns().get(position).name());
         }
         @Nullable Object[] values =
-                session.firstRow(Statements.anyDuplicate(Relations.ownRows(table, null), names));
+                session.firstRow(
+                        Statements.anyDuplicate(
+                                Relations.ownRows(table, null), names, index.nullsNotDistinct()));
         if (values != null) {
             @Nullable Object[] row = new Object[table.columns().size()];
             int next = 0;
@@ -399,7 +402,7 @@ public final class IndexChanges {
 
     private static void refuseUnsupported(CreateIndex statement, DdlSession session) {
         if (statement.nullsNotDistinct()) {
-            throw DdlErrors.unsupported("NULLS NOT DISTINCT", statement.position());
+            session.changes().requireNullsNotDistinct();
         }
         switch (statement.method()) {
             case "btree" -> {

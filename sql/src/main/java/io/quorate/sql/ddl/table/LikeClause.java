@@ -175,9 +175,15 @@ public final class LikeClause {
                             columns,
                             included,
                             index.deferral(),
+                            index.nullsNotDistinct(),
                             clause.position()));
         } else {
-            builder.copiedIndex(columns, index.orders(), included, index.isDistinct());
+            builder.copiedIndex(
+                    columns,
+                    index.orders(),
+                    included,
+                    index.isDistinct(),
+                    index.nullsNotDistinct());
         }
     }
 

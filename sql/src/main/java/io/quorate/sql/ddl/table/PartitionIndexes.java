@@ -69,6 +69,11 @@ public final class PartitionIndexes {
             TablePart part,
             boolean isOnline,
             PartitionIndex.Constraint constraint) {
+        if (statement.nullsNotDistinct()) {
+            throw DdlErrors.unsupported(
+                    "NULLS NOT DISTINCT on a partition of an earlier release",
+                    statement.position());
+        }
         if (statement.unique()) {
             PartitionChanges.checkKey(
                     part.partition().parts(),

@@ -88,11 +88,13 @@ public final class TableBuilder {
             List<String> columns,
             List<String> included,
             Deferral deferral,
+            boolean nullsNotDistinct,
             int position) {
         boolean isRepeatedBy(Key other) {
             return !(primary && other.primary)
                     && columns.equals(other.columns)
                     && included.equals(other.included)
+                    && nullsNotDistinct == other.nullsNotDistinct
                     && deferral == other.deferral;
         }
 
@@ -106,6 +108,7 @@ public final class TableBuilder {
                     columns,
                     included,
                     deferral,
+                    nullsNotDistinct,
                     kept.position);
         }
     }
@@ -120,7 +123,8 @@ public final class TableBuilder {
             List<String> columns,
             List<ColumnOrder> orders,
             List<String> included,
-            boolean unique) {}
+            boolean unique,
+            boolean nullsNotDistinct) {}
 
     public TableBuilder(
             DdlSession session,
@@ -379,8 +383,10 @@ public final class TableBuilder {
             List<String> indexColumns,
             List<ColumnOrder> orders,
             List<String> included,
-            boolean unique) {
-        plainIndexes.add(new PendingIndex(indexColumns, orders, included, unique));
+            boolean unique,
+            boolean nullsNotDistinct) {
+        plainIndexes.add(
+                new PendingIndex(indexColumns, orders, included, unique, nullsNotDistinct));
     }
 
     /// A constraint of the table.
@@ -564,7 +570,8 @@ public final class TableBuilder {
         return new IndexDescriptor(
                         newIds.getAsLong(), keyId, name, index.unique(), false, ids, null)
                 .including(includedIds(index.included(), columns, 0))
-                .withOrders(index.orders());
+                .withOrders(index.orders())
+                .withNullsNotDistinct(index.nullsNotDistinct());
     }
 
     boolean hasChecks() {
@@ -596,6 +603,7 @@ public final class TableBuilder {
         }
         return new IndexDescriptor(newIds.getAsLong(), keyId, name, true, key.primary(), ids, name)
                 .withDeferral(key.deferral())
+                .withNullsNotDistinct(key.nullsNotDistinct())
                 .including(includedIds(key.included(), of, key.position()));
     }
 
@@ -704,7 +712,7 @@ public final class TableBuilder {
                     .withPosition(key.position());
         }
         if (key.nullsNotDistinct()) {
-            throw DdlErrors.unsupported("NULLS NOT DISTINCT", key.position());
+            session.changes().requireNullsNotDistinct();
         }
         refuseDeferredPrimary(key);
         StorageHints.accept(key.storage(), key.tablespace(), session);
@@ -715,6 +723,7 @@ public final class TableBuilder {
                         keyColumns,
                         key.include().stream().map(Name::text).toList(),
                         deferral(key.deferral()),
+                        key.nullsNotDistinct(),
                         key.position()));
     }
 

@@ -150,7 +150,7 @@ public final class ConstraintChecks {
     /// A row has an entry in an index that takes the same values twice, for a constraint that does not.
     public void entered(
             PlanNode.ChangedTable table, IndexDescriptor index, @Nullable Object[] row) {
-        if (hasAll(row, table.rows().table().positionsOf(index))) {
+        if (index.nullsNotDistinct() || hasAll(row, table.rows().table().positionsOf(index))) {
             queue(new Distinct(table, index, only(row, table.rows().table().positionsOf(index))));
         }
     }

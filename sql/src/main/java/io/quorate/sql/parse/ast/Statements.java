@@ -163,7 +163,8 @@ public final class Statements {
     }
 
     /// One key without nulls that several rows of the table have.
-    public static Query anyDuplicate(TableExpression table, List<String> columns) {
+    public static Query anyDuplicate(
+            TableExpression table, List<String> columns, boolean nullsNotDistinct) {
         List<Expression> key = columns.stream().map(Expressions::column).toList();
         List<Query.GroupingElement> groups = new ArrayList<>();
         key.forEach(column -> groups.add(new Query.GroupingElement.Simple(column, NO_POSITION)));
@@ -173,7 +174,10 @@ public final class Statements {
                         items(key),
                         null,
                         List.of(table),
-                        Expressions.and(key.stream().map(Expressions::isNotNull).toList()),
+                        nullsNotDistinct
+                                ? null
+                                : Expressions.and(
+                                        key.stream().map(Expressions::isNotNull).toList()),
                         new Query.GroupBy(false, groups, NO_POSITION),
                         Expressions.binary(Expressions.countAll(), ">", Expressions.number(1)),
                         List.of(),

@@ -134,6 +134,11 @@ final class SettingCatalog {
         readOnly("server_encoding", "UTF8");
         readOnly("server_version", "15.0");
         readOnly("server_version_num", "150000");
+        // There is no autovacuum. Monitoring queries read its settings all the same.
+        readOnly("autovacuum", "off");
+        readOnly("autovacuum_naptime", "1min");
+        readOnly("autovacuum_vacuum_threshold", "50");
+        readOnly("autovacuum_vacuum_scale_factor", "0.2");
 
         addTuningSettings();
     }

@@ -67,6 +67,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                         .collect(Collectors.joining(", "))
                 + ")"
                 + included(found)
+                + (found.part().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
                 + (predicate == null
                         ? ""
                         : " WHERE " + expression(predicate, found.table(), pretty));
@@ -180,7 +181,11 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
         if (key == null || IndexFamily.constraintName(key.part()) == null) {
             return null;
         }
-        return (key.part().primary() ? "PRIMARY KEY (" : "UNIQUE (")
+        return (key.part().primary()
+                        ? "PRIMARY KEY ("
+                        : key.part().nullsNotDistinct()
+                                ? "UNIQUE NULLS NOT DISTINCT ("
+                                : "UNIQUE (")
                 + columnList(IndexFamily.columns(key.table(), key.part()))
                 + ")"
                 + included(key)

@@ -64,6 +64,7 @@ public final class IndexFamily {
                     .set("indnatts", all.size())
                     .set("indnkeyatts", columns.size())
                     .set("indisunique", index.isDistinct())
+                    .set("indnullsnotdistinct", index.nullsNotDistinct())
                     .set("indisprimary", index.primary())
                     .set("indimmediate", !index.deferral().isDeferrable())
                     .set("indisvalid", Hierarchy.isComplete(index, table, schema))
