@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.row.Keys;
@@ -115,6 +116,13 @@ final class Restores {
         return own.dryRun(transaction -> {
             CatalogImage.replace(store, transaction, rowsOf(catalog));
             Catalog restored = store.load(transaction);
+            if (env.clusterVersion() < DomainType.NESTING_CLUSTER_VERSION
+                    && restored.scopes().values().stream()
+                            .flatMap(each -> each.types().values().stream())
+                            .anyMatch(each ->
+                                    each instanceof DomainType domain && domain.domain() != 0)) {
+                throw DomainType.clusterTooOld();
+            }
             if (env.clusterVersion() < IndexDescriptor.NULLS_CLUSTER_VERSION
                     && restored.tables().stream()
                             .flatMap(each -> each.indexes().stream())

@@ -55,6 +55,7 @@ final class Mentions {
         } else if (descriptor instanceof TypeDescriptor type) {
             found.add(type.type());
             if (type instanceof TypeDescriptor.DomainType domain) {
+                found.add(domain.domain());
                 found.add(domain.defaultSql());
                 domain.checks().forEach(check -> found.add(check.expressionSql()));
             }

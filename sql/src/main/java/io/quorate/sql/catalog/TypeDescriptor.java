@@ -1,6 +1,9 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +118,7 @@ public sealed interface TypeDescriptor {
     /// `CREATE DOMAIN`: a type with conditions on its values.
     ///
     /// @param checks over `VALUE`
+    /// @param domain the oid of the domain that it is over, 0 for none; `type` is the base type of them all
     record DomainType(
             long oid,
             long arrayOid,
@@ -123,8 +127,12 @@ public sealed interface TypeDescriptor {
             SqlType type,
             boolean notNull,
             @Nullable String defaultSql,
-            List<CheckDescriptor> checks)
+            List<CheckDescriptor> checks,
+            long domain)
             implements TypeDescriptor {
+        /// The first that knows domains over domains.
+        public static final int NESTING_CLUSTER_VERSION = 3;
+
         public DomainType {
             checks = List.copyOf(checks);
         }
@@ -137,6 +145,23 @@ public sealed interface TypeDescriptor {
                     .set(DomainType::name)
                     .to(newName)
                     .build();
+        }
+
+        /// This domain and those that it is over, innermost first.
+        public List<DomainType> chain(Schema catalog) {
+            List<DomainType> chain = new ArrayList<>();
+            for (DomainType each = this; each != null; each = catalog.domain(each.domain())) {
+                chain.add(each);
+            }
+            return chain.reversed();
+        }
+
+        public static QuorateException clusterTooOld() {
+            return new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "a domain over a domain needs cluster version "
+                                    + NESTING_CLUSTER_VERSION)
+                    .withHint("Upgrade all nodes first.");
         }
 
         public DomainType withBase(SqlType base) {

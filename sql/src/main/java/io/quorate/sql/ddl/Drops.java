@@ -153,8 +153,10 @@ final class Drops {
             if (other instanceof TypeDescriptor.CompositeType composite
                     && !types.containsKey(other.oid())) {
                 addFields(composite, type, on);
-            } else if (other instanceof TypeDescriptor.DomainType
-                    && (other.type().oid() == type.oid() || other.type().oid() == type.arrayOid())
+            } else if (other instanceof TypeDescriptor.DomainType domain
+                    && (domain.domain() == type.oid()
+                            || other.type().oid() == type.oid()
+                            || other.type().oid() == type.arrayOid())
                     && types.putIfAbsent(other.oid(), other) == null) {
                 dependents.going(other.oid());
                 dependents.add("type " + session.shown(other.schema(), other.name()), on);

@@ -37,15 +37,17 @@ public final class Domains {
 
     /// A value of the base type as one of the domain.
     Expr checked(Expr value, DomainType domain) {
-        if (!domain.notNull() && domain.checks().isEmpty()) {
+        List<DomainType> chain = domain.chain(binding.context().schema());
+        boolean notNull = chain.stream().anyMatch(DomainType::notNull);
+        if (!notNull && chain.stream().allMatch(each -> each.checks().isEmpty())) {
             return value;
         }
         List<BoundCheck> checks = boundChecks.get(domain);
         if (checks == null) {
-            checks = checksOf(domain);
+            checks = chain.stream().flatMap(each -> checksOf(each).stream()).toList();
             boundChecks.put(domain, checks);
         }
-        return new Expr.DomainValue(value, domain.name(), domain.notNull(), checks);
+        return new Expr.DomainValue(value, domain.name(), notNull, checks);
     }
 
     private List<BoundCheck> checksOf(DomainType domain) {

@@ -18,6 +18,7 @@ public final class TypeCodec {
     private static final int ENUM = 1;
     private static final int DOMAIN = 2;
     private static final int COMPOSITE = 3;
+    private static final int NESTED_DOMAIN = 4;
 
     private TypeCodec() {}
 
@@ -27,7 +28,7 @@ public final class TypeCodec {
         out.putByte(
                 switch (type) {
                     case EnumType _ -> ENUM;
-                    case DomainType _ -> DOMAIN;
+                    case DomainType made -> made.domain() == 0 ? DOMAIN : NESTED_DOMAIN;
                     case CompositeType _ -> COMPOSITE;
                 });
         out.putVarLong(type.oid());
@@ -49,6 +50,9 @@ public final class TypeCodec {
                 DescriptorCodec.writeOptional(
                         defaultSql == null ? null : ByteSlice.utf8(defaultSql), out);
                 DescriptorCodec.writeList(made.checks(), out, DescriptorCodec::writeCheck);
+                if (made.domain() != 0) {
+                    out.putVarLong(made.domain());
+                }
             }
         }
         return out.toSlice();
@@ -79,7 +83,7 @@ public final class TypeCodec {
                             DescriptorCodec.readList(in, DescriptorCodec::readField),
                             in.getVarInt(),
                             in.getVarLong());
-            case DOMAIN -> {
+            case DOMAIN, NESTED_DOMAIN -> {
                 SqlType type = DescriptorCodec.readType(in);
                 boolean notNull = in.getBoolean();
                 ByteSlice defaultSql = DescriptorCodec.readOptional(in);
@@ -96,7 +100,8 @@ public final class TypeCodec {
                         defaultSql == null
                                 ? null
                                 : DescriptorCodec.expression(defaultSql.toUtf8(), version),
-                        checks);
+                        checks,
+                        kind == DOMAIN ? 0 : in.getVarLong());
             }
             default -> throw new CorruptBytes("a type of kind " + kind);
         };

@@ -236,12 +236,13 @@ public final class UserTypes {
             throw DdlErrors.unsupported("COLLATE on a domain", statement.position());
         }
         TypeDescriptor below = TypeResolver.made(statement.type(), schema, session.searchPath());
-        if (below instanceof DomainType) {
-            throw DdlErrors.unsupported("a domain over a domain", statement.position());
+        DomainType over = below instanceof DomainType domain ? domain : null;
+        if (over != null) {
+            changes.requireNestedDomains();
         }
         SqlType base = TypeResolver.resolve(statement.type(), schema, session.searchPath());
         boolean notNull = false;
-        String defaultSql = null;
+        String defaultSql = over == null ? null : over.defaultSql();
         List<CheckDescriptor> checks = new ArrayList<>();
         for (Constraint constraint : statement.constraints()) {
             switch (constraint) {
@@ -272,7 +273,8 @@ public final class UserTypes {
                         base,
                         notNull,
                         defaultSql,
-                        checks));
+                        checks,
+                        over == null ? 0 : over.oid()));
     }
 
     public static String checkName(

@@ -245,6 +245,7 @@ final class CatalogDiff {
         depend(traits, type.type());
         switch (type) {
             case TypeDescriptor.DomainType domain -> {
+                depend(traits, domain.domain());
                 depend(traits, domain.defaultSql());
                 domain.checks().forEach(check -> add(traits, check));
             }

@@ -340,6 +340,12 @@ public final class SchemaTransaction {
                 !parent.isPartitioned());
     }
 
+    public void requireNestedDomains() {
+        if (manager.env().clusterVersion() < TypeDescriptor.DomainType.NESTING_CLUSTER_VERSION) {
+            throw TypeDescriptor.DomainType.clusterTooOld();
+        }
+    }
+
     public void requireNullsNotDistinct() {
         if (manager.env().clusterVersion() < IndexDescriptor.NULLS_CLUSTER_VERSION) {
             throw IndexDescriptor.clusterTooOld();

@@ -83,9 +83,14 @@ public final class DomainChanges {
     private static List<TableDescriptor> usersOf(DomainType domain, Schema schema) {
         return schema.tables().stream()
                 .filter(table ->
-                        table.columns().stream()
-                                .anyMatch(column -> column.domain() == domain.oid()))
+                        table.columns().stream().anyMatch(column -> isOf(column, domain, schema)))
                 .toList();
+    }
+
+    private static boolean isOf(ColumnDescriptor column, DomainType domain, Schema schema) {
+        DomainType own = schema.domain(column.domain());
+        return own != null
+                && own.chain(schema).stream().anyMatch(each -> each.oid() == domain.oid());
     }
 
     /// Throws where a column of the domain has a value that satisfies a condition.
@@ -101,7 +106,7 @@ public final class DomainChanges {
         for (TableDescriptor table : usersOf(domain, session.changes().known())) {
             for (ColumnDescriptor column : table.columns()) {
                 boolean breaks =
-                        column.domain() == domain.oid()
+                        isOf(column, domain, session.changes().known())
                                 && session.firstRow(
                                                 Statements.anyRow(
                                                         Relations.ownRows(table, null),

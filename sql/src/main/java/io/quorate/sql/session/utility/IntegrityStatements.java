@@ -127,7 +127,7 @@ final class IntegrityStatements {
                 table.withColumns(
                         table.columns().stream()
                                 .map(column ->
-                                        isNotValid(schema.domain(column.domain()))
+                                        isNotValid(schema.domain(column.domain()), schema)
                                                 ? column
                                                 : column.withDomain(0))
                                 .toList(),
@@ -138,8 +138,11 @@ final class IntegrityStatements {
     }
 
     /// Whether stored values may violate the domain.
-    private static boolean isNotValid(@Nullable DomainType domain) {
-        return domain != null && !domain.checks().stream().allMatch(CheckDescriptor::validated);
+    private static boolean isNotValid(@Nullable DomainType domain, Schema schema) {
+        return domain != null
+                && !domain.chain(schema).stream()
+                        .flatMap(each -> each.checks().stream())
+                        .allMatch(CheckDescriptor::validated);
     }
 
     /// Returns the command tag.

@@ -118,7 +118,7 @@ public final class DependFamily {
                                     relation(composite.relationOid(), field.number()),
                                     field.type().oid()));
         } else if (type instanceof TypeDescriptor.DomainType domain) {
-            onType(self, domain.type().oid());
+            onType(self, domain.domain() == 0 ? domain.type().oid() : domain.domain());
             onTargets(self, Dependencies.of(domain.defaultSql(), schema));
             for (CheckDescriptor check : domain.checks()) {
                 add(constraint(check.oid()), self, AUTOMATIC);

@@ -47,8 +47,10 @@ public final class TypeFamily {
                         .set("typreceive", DOMAIN_RECEIVE)
                         .set("typispreferred", false)
                         .set("typarray", made.arrayOid())
-                        .set("typbasetype", domain.type().oid())
-                        .set("typtypmod", domain.type().typmod())
+                        .set(
+                                "typbasetype",
+                                domain.domain() == 0 ? domain.type().oid() : domain.domain())
+                        .set("typtypmod", domain.domain() == 0 ? domain.type().typmod() : -1)
                         .set("typnotnull", domain.notNull())
                         .set("typdefaultbin", domain.defaultSql())
                         .set(

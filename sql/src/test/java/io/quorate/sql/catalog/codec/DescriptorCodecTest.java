@@ -149,7 +149,8 @@ final class DescriptorCodecTest {
                         SqlType.varchar(5),
                         true,
                         "'x'",
-                        List.of(new CheckDescriptor(20_011, "d_check", "value <> ''")));
+                        List.of(new CheckDescriptor(20_011, "d_check", "value <> ''")),
+                        20_900);
         TypeDescriptor point =
                 new TypeDescriptor.CompositeType(
                         20_014,
