@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients that run as processes of their own. The Python ones need Debian's packages, which `.ci/run` names.
@@ -24,6 +25,8 @@ class ExternalProgramsTest {
     private static final String PYTHON = System.getProperty("quorate.python", "/usr/bin/python3");
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    private static final String NODE = System.getProperty("quorate.node", "node");
 
     private final QuorateCluster cluster;
 
@@ -76,6 +79,36 @@ class ExternalProgramsTest {
         copy(PROGRAMS.resolve("node"));
         database.run(work, "npm", "ci", "--ignore-scripts", "--no-audit");
         assertThat(database.run(work, "node", "client.js")).endsWith("passed\n");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void activeRecord() throws Exception {
+        Assumptions.assumeTrue(
+                succeeds("ruby", "-e", "require 'active_record'; require 'pg'"),
+                "ruby-activerecord or ruby-pg is not installed");
+        copy(PROGRAMS.resolve("activerecord"));
+        assertThat(AppDatabase.create(cluster, "rails").run(work, "ruby", "client.rb"))
+                .endsWith("passed\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sequelize, 10", "pg-boss, 22"})
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void nodeLibrary(String library, int nodeVersion) throws Exception {
+        Assumptions.assumeTrue(
+                succeeds(
+                        NODE,
+                        "-e",
+                        "process.exit(parseInt(process.versions.node) >= "
+                                + nodeVersion
+                                + " ? 0 : 1)"),
+                "needs Node.js " + nodeVersion);
+        AppDatabase database =
+                AppDatabase.create(cluster, library.replace('-', '_').replace("pg_", ""));
+        copy(PROGRAMS.resolve("node-apps"));
+        database.run(work, "npm", "ci", "--ignore-scripts", "--no-audit");
+        assertThat(database.run(work, NODE, library + ".js")).endsWith("passed\n");
     }
 
     @Test
@@ -135,12 +168,17 @@ class ExternalProgramsTest {
         return database.run(work, command.toArray(String[]::new));
     }
 
-    private static void assumeInstalled(String module) throws IOException, InterruptedException {
+    private static boolean succeeds(String... command) throws InterruptedException {
+        try {
+            return new ProcessBuilder(command).start().waitFor() == 0;
+        } catch (IOException notInstalled) {
+            return false;
+        }
+    }
+
+    private static void assumeInstalled(String module) throws InterruptedException {
         Assumptions.assumeTrue(
-                Files.exists(Path.of(PYTHON))
-                        && new ProcessBuilder(PYTHON, "-c", "import " + module).start().waitFor()
-                                == 0,
-                module + " is not installed");
+                succeeds(PYTHON, "-c", "import " + module), module + " is not installed");
     }
 
     private void copy(Path directory) throws IOException {
