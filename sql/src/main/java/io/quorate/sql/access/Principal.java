@@ -11,9 +11,12 @@ import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
+import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Set;
 
 /// A role with its privileges in one version of a database. Immutable. An oid that is no role's has those of PUBLIC.
@@ -148,10 +151,24 @@ public final class Principal {
                 || Acls.grants(schema, object).stream().anyMatch(grant -> gives(grant, right));
     }
 
-    /// Whether it may read every column.
+    /// Whether the policies of a table limit the rows that it reads and writes.
+    public boolean isLimitedByPolicies(TableDescriptor table) {
+        RowSecurity security = rowSecurityOf(table);
+        return security.isEnabled()
+                && !has(Attribute.BYPASSRLS)
+                && (security.isForced() || !owns(Securable.of(table)));
+    }
+
+    /// Like privileges, policies are those of the newest catalog, also for a table as an older snapshot has it.
+    RowSecurity rowSecurityOf(TableDescriptor table) {
+        return Objects.requireNonNullElse(schema.table(table.oid()), table).rowSecurity();
+    }
+
+    /// Whether it may read every column of every row.
     public boolean mayRead(Relation relation) {
         Securable object = Securable.of(relation);
-        return hasOnAnyColumn(Right.SELECT, object)
+        return !(relation instanceof TableDescriptor table && isLimitedByPolicies(table))
+                && hasOnAnyColumn(Right.SELECT, object)
                 && Acls.columns(relation).keySet().stream()
                         .allMatch(column -> hasOnColumn(Right.SELECT, object, column));
     }

@@ -1,6 +1,7 @@
 package io.quorate.sql.access;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
@@ -8,6 +9,7 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -23,10 +25,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The privileges that a bound statement needs, independent of the role that runs it. Thread-safe.
+/// The privileges that a bound statement needs, independent of the role that runs it, and the policies that it was
+/// bound with. Thread-safe.
 public final class RequiredPrivileges {
     /// For plans that the system makes for itself.
-    public static final RequiredPrivileges NONE = new RequiredPrivileges(List.of(), List.of());
+    public static final RequiredPrivileges NONE =
+            new RequiredPrivileges(List.of(), List.of(), AppliedPolicies.NONE);
 
     /// Stands for the role that runs the statement, where else the oid of a view stands for that view's owner.
     public static final long INVOKER = 0;
@@ -43,6 +47,7 @@ public final class RequiredPrivileges {
 
     private final List<String> namespaces;
     private final List<Need> needs;
+    private final AppliedPolicies policies;
 
     /// The last check that passed. Its answer holds as long as the catalog does.
     private volatile @Nullable Passed passed;
@@ -63,9 +68,15 @@ public final class RequiredPrivileges {
         }
     }
 
-    private RequiredPrivileges(List<String> namespaces, List<Need> needs) {
+    private RequiredPrivileges(
+            List<String> namespaces, List<Need> needs, AppliedPolicies policies) {
         this.namespaces = namespaces;
         this.needs = needs;
+        this.policies = policies;
+    }
+
+    public AppliedPolicies policies() {
+        return policies;
     }
 
     /// Whether every role may read a system view.
@@ -87,6 +98,7 @@ public final class RequiredPrivileges {
                         && last.schema().refersTo(invoker.schema()))) {
             return;
         }
+        Check.that(!policies.areLeftOut(), "a statement that a role runs was bound for a role");
         if (!invoker.isSuperuser()) {
             for (String namespace : namespaces) {
                 invoker.requireOnSchema(Right.USAGE, namespace);
@@ -139,6 +151,7 @@ public final class RequiredPrivileges {
         private final Map<Long, Securable> relations = new HashMap<>();
         private final Map<Long, Base> bases = new HashMap<>();
         private final Map<Key, BitSet> needs = new LinkedHashMap<>();
+        private final AppliedPolicies.Builder policies = new AppliedPolicies.Builder();
 
         private record Key(long by, long relation, Right right) {}
 
@@ -200,6 +213,22 @@ public final class RequiredPrivileges {
             }
         }
 
+        /// Whose privileges count for the table below an updatable view.
+        ///
+        /// @param by whose count for the relation itself
+        public long readerBelow(long relation, long by) {
+            Base base = bases.get(relation);
+            return base == null ? by : readerBelow(base.relation(), base.by());
+        }
+
+        /// The policies that limit a table's rows; null if the role is exempt.
+        ///
+        /// @param invoker null where no role runs the statement
+        public @Nullable List<PolicyDescriptor> policies(
+                TableDescriptor table, long by, @Nullable Principal invoker) {
+            return policies.use(table, by, invoker);
+        }
+
         public RequiredPrivileges build() {
             List<Need> all = new ArrayList<>(needs.size());
             needs.forEach((key, columns) ->
@@ -210,7 +239,7 @@ public final class RequiredPrivileges {
                                             relations.get(key.relation()), "it was announced"),
                                     key.right(),
                                     columns.stream().toArray())));
-            return new RequiredPrivileges(List.copyOf(namespaces), all);
+            return new RequiredPrivileges(List.copyOf(namespaces), all, policies.build());
         }
     }
 }

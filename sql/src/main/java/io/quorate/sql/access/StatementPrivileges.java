@@ -249,6 +249,7 @@ public final class StatementPrivileges {
         return !(action instanceof AlterAction.RenameTo
                 || action instanceof AlterAction.SetSchema
                 || action instanceof AlterAction.OwnerTo
+                || action instanceof AlterAction.SetRowSecurity
                 || action instanceof AlterAction.Inherit
                 || action instanceof AlterAction.NoInherit);
     }
@@ -287,6 +288,13 @@ public final class StatementPrivileges {
             }
             case ObjectStatement.Drop drop when drop.kind() == ObjectKind.TRIGGER -> {}
             case ObjectStatement.CommentOn comment when comment.kind() == ObjectKind.TRIGGER -> {}
+            case ObjectStatement.CreatePolicy create ->
+                    requireOwner(ObjectKind.TABLE, create.table());
+            case ObjectStatement.AlterPolicy _, ObjectStatement.RenamePolicy _ -> {
+                // They check as they go, as DROP and COMMENT ON do for a policy.
+            }
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.POLICY -> {}
+            case ObjectStatement.CommentOn comment when comment.kind() == ObjectKind.POLICY -> {}
             case ObjectStatement.CommentOn comment -> requireOwner(comment.kind(), comment.name());
             case ObjectStatement.Drop drop ->
                     drop.names().forEach(name -> objects(drop.kind(), name).forEach(this::drop));

@@ -126,7 +126,7 @@ public sealed interface BoundStatement {
 
     /// A CHECK constraint, broken where it is false.
     ///
-    /// @param name of the constraint, view or partition that asks for it
+    /// @param name of the constraint, view or partition that asks for it; of a policy, how messages call it
     record BoundCheck(Kind kind, String name, Expr condition) {
         public BoundCheck(String name, Expr condition) {
             this(Kind.CONSTRAINT, name, condition);
@@ -139,7 +139,11 @@ public sealed interface BoundStatement {
             /// The row was to go into a partition.
             PARTITION,
             /// Some partition must take the row.
-            ROUTE
+            ROUTE,
+            /// Row-level security, of inserted rows. It must be true.
+            INSERT_POLICY,
+            /// The same of updated rows.
+            UPDATE_POLICY
         }
     }
 

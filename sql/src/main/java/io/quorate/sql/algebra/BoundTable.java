@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param generated the columns that are computed, over a row
 /// @param checks over a new row
-/// @param viewChecks what the views that the statement goes through ask of its new rows
+/// @param viewChecks what the views that the statement goes through, and the table's policies, ask of its new rows
 /// @param references what new rows refer to
 /// @param dependents what refers to rows that go or change
 /// @param members null unless the rows go to, or are in, the tables below it

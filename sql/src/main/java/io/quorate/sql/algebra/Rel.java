@@ -85,6 +85,30 @@ public sealed interface Rel {
         }
     }
 
+    /// The rows of a table that its row-level security policies show. Unlike a [Filter], the condition stays with the scan,
+    /// and nothing else is evaluated for a row until it holds.
+    record SecuredScan(Scan scan, Expr condition) implements Rel {
+        @Override
+        public List<SqlType> types() {
+            return scan.types();
+        }
+
+        @Override
+        public List<Rel> inputs() {
+            return List.of(scan);
+        }
+
+        @Override
+        public Rel withInputs(List<Rel> inputs) {
+            return new SecuredScan((Scan) inputs.getFirst(), condition);
+        }
+
+        @Override
+        public Rel mapExpressions(UnaryOperator<Expr> mapping) {
+            return new SecuredScan(scan, mapping.apply(condition));
+        }
+    }
+
     /// @param rows without an input row below them
     record Values(List<SqlType> types, List<List<Expr>> rows) implements Leaf {
         /// One row without columns: the FROM of a query without FROM.

@@ -47,6 +47,7 @@ public record TableAccess(
             switch (statement) {
                 case BoundStatement.BoundQuery query -> relation(query.rel());
                 case BoundStatement.BoundInsert insert -> {
+                    checks(insert.reached());
                     change(insert.with(), insert.source(), insert.returning());
                     if (insert.conflict() != null) {
                         assignments(insert.conflict().assignments());
@@ -54,12 +55,14 @@ public record TableAccess(
                     }
                 }
                 case BoundStatement.BoundUpdate update -> {
+                    checks(update.reached());
                     change(update.with(), update.source(), update.returning());
                     assignments(update.assignments());
                 }
                 case BoundStatement.BoundDelete delete ->
                         change(delete.with(), delete.source(), delete.returning());
                 case BoundStatement.BoundMerge merge -> {
+                    checks(merge.reached());
                     change(merge.with(), merge.source(), List.of());
                     merge.branches().forEach(this::branch);
                 }
@@ -70,6 +73,10 @@ public record TableAccess(
             with.forEach(table -> relation(table.rel()));
             relation(source);
             returning.forEach(this::expression);
+        }
+
+        private void checks(List<BoundTable> reached) {
+            reached.getFirst().viewChecks().forEach(check -> expression(check.condition()));
         }
 
         private void branch(BoundStatement.MergeBranch branch) {

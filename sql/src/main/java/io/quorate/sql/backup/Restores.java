@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
@@ -133,6 +134,11 @@ final class Restores {
                     && restored.scopes().values().stream()
                             .anyMatch(each -> !each.routines().isEmpty())) {
                 throw RoutineDescriptor.clusterTooOld();
+            }
+            if (env.clusterVersion() < RowSecurity.CLUSTER_VERSION
+                    && restored.tables().stream()
+                            .anyMatch(each -> !each.rowSecurity().equals(RowSecurity.NONE))) {
+                throw RowSecurity.clusterTooOld();
             }
             if (env.clusterVersion() < Inheritance.CLUSTER_VERSION
                     && restored.tables().stream()

@@ -37,6 +37,7 @@ import io.quorate.sql.stored.BoundSqlWriter;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Normalizer;
+import io.quorate.sql.stored.PolicyConditions;
 import io.quorate.sql.stored.Resolution;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -162,6 +163,20 @@ public final class DefinitionBinder {
         TriggerConditions.bind(binding(resolution), condition, table);
         return (Expression)
                 TriggerConditions.withColumns(deparser(resolution).expression(condition, null));
+    }
+
+    /// USING or WITH CHECK of a policy.
+    public StoredQuery policyCondition(Expression condition, TableDescriptor table) {
+        // For the messages of this place.
+        Binding binding = binding(null);
+        new ExpressionBinder(binding, new TableExpressions(binding).scopeOf(table), Place.POLICY)
+                .bindCondition(condition, "POLICY");
+        return view(PolicyConditions.query(condition, table)).query();
+    }
+
+    /// A stored condition of a policy as users see it.
+    public Expression deparsePolicyCondition(StoredQuery stored, TableDescriptor table) {
+        return PolicyConditions.shown(deparse(stored, List.of()), table);
     }
 
     public String domainCheck(Expression condition, SqlType type) {

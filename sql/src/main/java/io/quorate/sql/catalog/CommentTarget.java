@@ -26,6 +26,9 @@ public record CommentTarget(long classOid, long objectOid, int subId)
     /// `pg_trigger`.
     public static final long TRIGGER = 2620;
 
+    /// `pg_policy`.
+    public static final long POLICY = 3256;
+
     /// `pg_extension`.
     public static final long EXTENSION = 3079;
 

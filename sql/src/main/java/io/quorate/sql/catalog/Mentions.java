@@ -76,6 +76,7 @@ final class Mentions {
             // It may depend on columns.
             add(table.oid());
         }
+        table.rowSecurity().policies().forEach(policy -> policy.conditions().forEach(this::add));
         table.foreignKeys().forEach(key -> add(key.referencedTable()));
         table.inheritance().keys().forEach(this::add);
         if (table.partitioning() != null) {

@@ -121,6 +121,7 @@ public record SchemaIndex(
             table.indexes().forEach(index -> oids.add(index.oid()));
             table.checks().forEach(check -> oids.add(check.oid()));
             table.triggers().forEach(trigger -> oids.add(trigger.oid()));
+            table.rowSecurity().policies().forEach(policy -> oids.add(policy.oid()));
             table.foreignKeys().forEach(key -> oids.add(key.oid()));
             TablePart.of(table).forEach(part -> oids.add(part.oid()));
         } else if (descriptor instanceof TypeDescriptor type) {

@@ -48,6 +48,7 @@ public record SchemaObjects(
                     CommentTarget.ROUTINE,
                     CommentTarget.CONSTRAINT,
                     CommentTarget.TRIGGER,
+                    CommentTarget.POLICY,
                     CommentTarget.NAMESPACE);
 
     public static SchemaObjects of(
@@ -381,7 +382,8 @@ public record SchemaObjects(
         if (target.classOid() == CommentTarget.NAMESPACE) {
             return oid == Schema.PUBLIC_OID || namespaces.containsKey(oid);
         }
-        if (target.classOid() == CommentTarget.TRIGGER) {
+        if (target.classOid() == CommentTarget.TRIGGER
+                || target.classOid() == CommentTarget.POLICY) {
             return ownersOf(oid).stream().anyMatch(TableDescriptor.class::isInstance);
         }
         TableDescriptor table = tables.get(oid);

@@ -43,7 +43,8 @@ public record TableDescriptor(
         @Nullable Partitioning partitioning,
         @Nullable TableStatistics statistics,
         int replicas,
-        Inheritance inheritance)
+        Inheritance inheritance,
+        RowSecurity rowSecurity)
         implements Relation {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
@@ -234,6 +235,10 @@ public record TableDescriptor(
         return change().triggers(
                         triggers.stream().filter(each -> each.oid() != triggerOid).toList())
                 .build();
+    }
+
+    public TableDescriptor withRowSecurity(RowSecurity security) {
+        return change().rowSecurity(security).build();
     }
 
     public TableDescriptor withName(String newName) {

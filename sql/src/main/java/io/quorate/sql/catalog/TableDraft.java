@@ -34,7 +34,8 @@ public final class TableDraft {
                         null,
                         null,
                         0,
-                        Inheritance.NONE));
+                        Inheritance.NONE,
+                        RowSecurity.NONE));
     }
 
     TableDraft(TableDescriptor previous) {
@@ -107,6 +108,11 @@ public final class TableDraft {
 
     public TableDraft triggers(List<TriggerDescriptor> newTriggers) {
         table.set(TableDescriptor::triggers).to(newTriggers);
+        return this;
+    }
+
+    public TableDraft rowSecurity(RowSecurity security) {
+        table.set(TableDescriptor::rowSecurity).to(security);
         return this;
     }
 

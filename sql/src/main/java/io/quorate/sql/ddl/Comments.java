@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
@@ -57,6 +58,9 @@ final class Comments {
             case TRIGGER ->
                     new CommentTarget(
                             CommentTarget.TRIGGER, new TriggerChanges(session).oidOf(name), 0);
+            case POLICY ->
+                    new CommentTarget(
+                            CommentTarget.POLICY, new PolicyChanges(session).oidOf(name), 0);
             case SCHEMA -> namespace(name, schema);
             case TYPE, DOMAIN ->
                     new CommentTarget(

@@ -399,6 +399,9 @@ public final class DdlExecutor {
         AlterAction first = statement.actions().getFirst();
         if (first instanceof AlterAction.AttachPartition
                 || first instanceof AlterAction.DetachPartition
+                || statement.actions().stream()
+                        .anyMatch(each ->
+                                each instanceof AlterAction.SetRowSecurity set && set.isOn())
                 || (relation instanceof TablePart
                         && !(first instanceof AlterAction.RenameTo
                                 || first instanceof AlterAction.SetSchema))) {
@@ -471,6 +474,7 @@ public final class DdlExecutor {
                     case AlterAction.AddConstraint _ -> "ADD CONSTRAINT";
                     case AlterAction.DropConstraint _ -> "DROP CONSTRAINT";
                     case AlterAction.Inherit _ -> "INHERIT";
+                    case AlterAction.SetRowSecurity set -> set.words();
                     case AlterAction.NoInherit _ -> "NO INHERIT";
                     default -> null;
                 };

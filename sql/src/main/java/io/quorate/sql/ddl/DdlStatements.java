@@ -12,7 +12,9 @@ import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
+import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.routine.StandardBodies;
@@ -138,6 +140,23 @@ public final class DdlStatements {
             case ObjectStatement.Drop drop when drop.kind() == ObjectKind.TRIGGER -> {
                 new TriggerChanges(session).drop(drop);
                 yield "DROP TRIGGER";
+            }
+            case ObjectStatement.CreatePolicy create -> {
+                PartitionUpgrade.run(Relations.find(create.table(), session), session);
+                new PolicyChanges(session).create(create);
+                yield "CREATE POLICY";
+            }
+            case ObjectStatement.AlterPolicy alter -> {
+                new PolicyChanges(session).alter(alter);
+                yield "ALTER POLICY";
+            }
+            case ObjectStatement.RenamePolicy rename -> {
+                new PolicyChanges(session).rename(rename);
+                yield "ALTER POLICY";
+            }
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.POLICY -> {
+                new PolicyChanges(session).drop(drop);
+                yield "DROP POLICY";
             }
             case ObjectStatement.Drop drop -> {
                 ddl.drop(drop, session);

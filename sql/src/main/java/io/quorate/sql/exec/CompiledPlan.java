@@ -1,6 +1,8 @@
 package io.quorate.sql.exec;
 
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.RowRecheck;
@@ -71,9 +73,14 @@ public final class CompiledPlan {
         return privileges;
     }
 
-    /// The plan serves every schema in which these hold, under the search path that it was made for.
+    /// What the plan depends on in its schema, under the search path that it was made for.
     public SchemaReads reads() {
         return reads;
+    }
+
+    /// Whether its [#reads] hold, and it has the role's row-level security policies.
+    public boolean holdsFor(Schema schema, Principal role) {
+        return reads.holdIn(schema) && privileges.policies().holdFor(role, schema);
     }
 
     /// Whether its runs may have an [only key][Execution#onlyKey].

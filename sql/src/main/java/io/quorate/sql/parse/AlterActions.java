@@ -128,6 +128,9 @@ final class AlterActions {
         if (tokens.accept("no", "inherit")) {
             return new AlterAction.NoInherit(grammar.names.qualified(), position);
         }
+        if (grammar.policies.atAction()) {
+            return grammar.policies.action(position);
+        }
         if (grammar.triggers.atAction()) {
             return grammar.triggers.action(position);
         }

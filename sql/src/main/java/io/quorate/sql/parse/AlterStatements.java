@@ -54,6 +54,7 @@ final class AlterStatements {
             case "function", "procedure", "routine", "aggregate" ->
                     grammar.routines.alter(position);
             case "trigger" -> grammar.triggers.alter(position);
+            case "policy" -> grammar.policies.alter(position);
             case "node" -> node(position);
             case "system" -> unsupported(position);
             default -> otherObject(position);
@@ -82,7 +83,6 @@ final class AlterStatements {
                 "language",
                 "large",
                 "operator",
-                "policy",
                 "procedural",
                 "publication",
                 "rule",

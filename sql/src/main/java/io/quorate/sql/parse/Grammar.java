@@ -21,6 +21,7 @@ final class Grammar {
     final RoleStatements roles;
     final RoutineStatements routines;
     final TriggerStatements triggers;
+    final PolicyStatements policies;
     final SessionStatements session;
     final UtilityStatements utilities;
     final Statements statements;
@@ -48,6 +49,7 @@ final class Grammar {
         roles = new RoleStatements(this);
         routines = new RoutineStatements(this);
         triggers = new TriggerStatements(this);
+        policies = new PolicyStatements(this);
         session = new SessionStatements(this);
         utilities = new UtilityStatements(this);
         statements = new Statements(this);

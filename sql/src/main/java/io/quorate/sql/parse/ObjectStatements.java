@@ -35,7 +35,6 @@ final class ObjectStatements {
                     "foreign",
                     "language",
                     "operator",
-                    "policy",
                     "procedural",
                     "publication",
                     "rule",
@@ -64,6 +63,9 @@ final class ObjectStatements {
         }
         if (tokens.at("trigger")) {
             return grammar.triggers.create(false, position);
+        }
+        if (tokens.at("policy")) {
+            return grammar.policies.create(position);
         }
         if (tokens.at("schema")) {
             return createSchema(position);

@@ -4,6 +4,7 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
@@ -80,6 +81,13 @@ public final class Dependencies {
         Set<Target> targets = new LinkedHashSet<>(of(trigger.expressionSql(), schema));
         targets.add(new Target(trigger.functionOid(), 0));
         trigger.columnIds().forEach(column -> targets.add(new Target(table.oid(), column)));
+        return targets;
+    }
+
+    /// What its conditions use, the columns of its own table included.
+    public static Set<Target> of(PolicyDescriptor policy, Schema schema) {
+        Set<Target> targets = new LinkedHashSet<>();
+        policy.conditions().forEach(condition -> targets.addAll(of(condition, schema)));
         return targets;
     }
 

@@ -19,6 +19,7 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.ObjectNames;
@@ -37,7 +38,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// `has_table_privilege` and its relatives, `pg_has_role`, `acldefault` and `aclexplode`. An object that is given by an
+/// `has_table_privilege` and its relatives, `pg_has_role`, `row_security_active`, `acldefault` and `aclexplode`. An object that is given by an
 /// unknown oid gives null, and by an unknown name an error.
 ///
 /// @param schema in which objects are looked up
@@ -51,7 +52,8 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
     public static boolean answers(String function) {
         return function.startsWith("has_")
                 || function.startsWith("acl")
-                || function.equals("pg_has_role");
+                || function.equals("pg_has_role")
+                || function.equals("row_security_active");
     }
 
     /// No argument is null.
@@ -65,6 +67,10 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
         }
         if (function.equals("aclexplode")) {
             return explode((SqlArray) given.getFirst());
+        }
+        if (function.equals("row_security_active")) {
+            TableDescriptor table = schema.table(oid(SqlType.REGCLASS, given.getFirst()));
+            return table != null && asker.isLimitedByPolicies(table);
         }
         Matcher inquiry = INQUIRY.matcher(function);
         String kind = inquiry.matches() ? inquiry.group(1) : "role";

@@ -36,7 +36,7 @@ final class StatisticsView {
         contents.ofSession(Schema.PG_CATALOG, "pg_stats", this::columns);
     }
 
-    /// Statistics hold values, so they are for those who may read the column.
+    /// Statistics hold values, so they are for those who may read the column in all rows.
     private void columns(SystemContext context, RowSet rows) {
         Schema schema = context.schema();
         Principal reader = Principal.of(context);
@@ -45,7 +45,7 @@ final class StatisticsView {
                         new CatalogNames(new ObjectIndex(schema), routines, List.of()));
         for (TableDescriptor table : schema.tables()) {
             TableStatistics statistics = table.statistics();
-            if (statistics == null || statistics.rows() == 0) {
+            if (statistics == null || statistics.rows() == 0 || reader.isLimitedByPolicies(table)) {
                 continue;
             }
             for (ColumnDescriptor column : table.visibleColumns()) {

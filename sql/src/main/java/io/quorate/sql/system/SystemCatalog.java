@@ -21,6 +21,7 @@ import io.quorate.sql.system.pgcatalog.ListingFamily;
 import io.quorate.sql.system.pgcatalog.LockFamily;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
 import io.quorate.sql.system.pgcatalog.PartitionFamily;
+import io.quorate.sql.system.pgcatalog.PolicyFamily;
 import io.quorate.sql.system.pgcatalog.RoleFamily;
 import io.quorate.sql.system.pgcatalog.RoutineFamily;
 import io.quorate.sql.system.pgcatalog.RoutineNames;
@@ -97,6 +98,7 @@ public final class SystemCatalog {
         SequenceFamily.register(contents);
         TriggerFamily.register(
                 contents, (schema, path) -> definitions(schema, path, SessionFormat.DEFAULT));
+        PolicyFamily.register(contents);
         DependFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);

@@ -29,6 +29,7 @@ class RenumberingTest {
                     "grantee",
                     "grantor",
                     "role",
+                    "roles",
                     "database");
 
     @Test

@@ -76,16 +76,18 @@ public final class ChangeBinder {
                                 source.scope().tables().getFirst())
                         .bind(update.assignments());
         List<Output> returning = returning(update.returning(), withoutOldKey(source));
-        return new BoundUpdate(
-                source.commonTables().ofWholeChange(),
-                source.table(),
-                source.commonTables().aroundSource(source.rel()),
-                assignments,
-                ReachedTables.from(binding, source.target(), true),
-                !update.returning().isEmpty(),
-                returning.stream().map(Output::expr).toList(),
-                returning.stream().map(Output::column).toList(),
-                whole ? binding.parameters().finished() : List.of());
+        BoundUpdate bound =
+                new BoundUpdate(
+                        source.commonTables().ofWholeChange(),
+                        source.table(),
+                        source.commonTables().aroundSource(source.rel()),
+                        assignments,
+                        ReachedTables.from(binding, source.target(), true),
+                        !update.returning().isEmpty(),
+                        returning.stream().map(Output::expr).toList(),
+                        returning.stream().map(Output::column).toList(),
+                        whole ? binding.parameters().finished() : List.of());
+        return ChangePolicies.apply(bound, source.target(), binding);
     }
 
     public BoundDelete bind(DataStatement.Delete delete) {
@@ -98,15 +100,17 @@ public final class ChangeBinder {
                         Target.Verb.DELETE);
         binding.needs(Right.DELETE, source.target().named().oid(), 0);
         List<Output> returning = returning(delete.returning(), source);
-        return new BoundDelete(
-                source.commonTables().ofWholeChange(),
-                source.table(),
-                source.commonTables().aroundSource(source.rel()),
-                ReachedTables.from(binding, source.target(), true),
-                !delete.returning().isEmpty(),
-                returning.stream().map(Output::expr).toList(),
-                returning.stream().map(Output::column).toList(),
-                whole ? binding.parameters().finished() : List.of());
+        BoundDelete bound =
+                new BoundDelete(
+                        source.commonTables().ofWholeChange(),
+                        source.table(),
+                        source.commonTables().aroundSource(source.rel()),
+                        ReachedTables.from(binding, source.target(), true),
+                        !delete.returning().isEmpty(),
+                        returning.stream().map(Output::expr).toList(),
+                        returning.stream().map(Output::column).toList(),
+                        whole ? binding.parameters().finished() : List.of());
+        return ChangePolicies.apply(bound, source.target(), binding);
     }
 
     private Source source(

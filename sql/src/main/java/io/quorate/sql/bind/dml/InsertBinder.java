@@ -105,16 +105,18 @@ public final class InsertBinder {
         BoundConflict conflict = new ConflictBinder(binding, queries, target, scope).bind(insert);
         List<Output> returning =
                 returning(insert, target, conflict != null && conflict.updates(), scope);
-        return new BoundInsert(
-                commonTables.ofWholeChange(),
-                table,
-                commonTables.aroundSource(rows),
-                conflict,
-                ReachedTables.from(binding, target, conflict != null && conflict.updates()),
-                !insert.returning().isEmpty(),
-                returning.stream().map(Output::expr).toList(),
-                returning.stream().map(Output::column).toList(),
-                whole ? binding.parameters().finished() : List.of());
+        BoundInsert bound =
+                new BoundInsert(
+                        commonTables.ofWholeChange(),
+                        table,
+                        commonTables.aroundSource(rows),
+                        conflict,
+                        ReachedTables.from(binding, target, conflict != null && conflict.updates()),
+                        !insert.returning().isEmpty(),
+                        returning.stream().map(Output::expr).toList(),
+                        returning.stream().map(Output::column).toList(),
+                        whole ? binding.parameters().finished() : List.of());
+        return ChangePolicies.apply(bound, target, binding);
     }
 
     /// The only row of an INSERT … VALUES whose values stand over a row of `scope`.

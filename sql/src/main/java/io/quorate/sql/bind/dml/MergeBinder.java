@@ -77,13 +77,15 @@ public final class MergeBinder {
             }
             branches.add(branch(merge, branch, changed, scope));
         }
-        return new BoundMerge(
-                commonTables.ofWholeChange(),
-                table,
-                commonTables.aroundSource(joined.rel()),
-                branches,
-                ReachedTables.from(binding, changed, true),
-                binding.parameters().finished());
+        BoundMerge bound =
+                new BoundMerge(
+                        commonTables.ofWholeChange(),
+                        table,
+                        commonTables.aroundSource(joined.rel()),
+                        branches,
+                        ReachedTables.from(binding, changed, true),
+                        binding.parameters().finished());
+        return ChangePolicies.apply(bound, changed, binding);
     }
 
     private static void refuseUnreachable(DataStatement.Merge merge) {

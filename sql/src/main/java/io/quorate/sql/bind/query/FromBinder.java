@@ -20,6 +20,7 @@ import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.PolicyDescriptor.Command;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
@@ -237,6 +238,16 @@ public final class FromBinder {
         Item item =
                 target.as(reference)
                         .item(this, reference.alias(), lock != null || binding.exposesRowKeys());
+        Policies policies = Policies.of(target, binding);
+        if (policies != null) {
+            Rel visible =
+                    policies.secure(
+                            item.rel(),
+                            lock == null
+                                    ? List.of(Command.SELECT)
+                                    : List.of(Command.UPDATE, Command.SELECT));
+            item = new Item(visible, item.tables(), item.columns());
+        }
         return lock == null
                 ? item
                 : item.withLocks(

@@ -1,12 +1,20 @@
 package io.quorate.sql.bind.scope;
 
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.type.SessionFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What binding depends on besides the statement. A plan made under it is good for the same schema
 /// version, search path and format.
 ///
 /// @param searchPath the schemas to look in, in order; pg_catalog is found without being named
 /// @param format how literals are read
-public record BindContext(Schema schema, List<String> searchPath, SessionFormat format) {}
+/// @param role whose row-level security policies apply; null for definitions and for the system's own statements
+public record BindContext(
+        Schema schema, List<String> searchPath, SessionFormat format, @Nullable Principal role) {
+    public BindContext(Schema schema, List<String> searchPath, SessionFormat format) {
+        this(schema, searchPath, format, null);
+    }
+}

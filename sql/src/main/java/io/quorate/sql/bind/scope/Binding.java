@@ -9,10 +9,12 @@ import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.DataStatement;
@@ -62,6 +64,12 @@ public final class Binding {
     /// The routines whose bodies are being bound in place of their calls.
     private List<Long> inlined = List.of();
 
+    /// The table whose policy is being bound; null outside one.
+    private @Nullable TableDescriptor secured;
+
+    /// Whose privileges count: those of the statement's role, or of a view's owner.
+    private long reader = RequiredPrivileges.INVOKER;
+
     private @Nullable With statementWith;
     private @Nullable Changes changes;
 
@@ -93,10 +101,15 @@ public final class Binding {
         this.resolution = view == null ? outer.resolution : null;
         this.functions = outer.functions;
         this.context =
-                new BindContext(outer.context.schema(), query.searchPath(), outer.context.format());
+                new BindContext(
+                        outer.context.schema(),
+                        query.searchPath(),
+                        outer.context.format(),
+                        outer.context.role());
         this.parameters = outer.parameters;
         this.literals = outer.literals;
         this.view = view;
+        this.reader = view == null ? RequiredPrivileges.INVOKER : RequiredPrivileges.readerOf(view);
         this.outer = outer;
         this.privileges = outer.privileges;
     }
@@ -140,6 +153,31 @@ public final class Binding {
 
     public Binding ofStored(StoredQuery query) {
         return new Binding(this, query, null);
+    }
+
+    /// The policies that limit the rows of a table; null if there is no limit.
+    ///
+    /// @param named the table, or the view through which the statement changes it
+    public @Nullable List<PolicyDescriptor> policiesOf(TableDescriptor table, Relation named) {
+        return privileges.policies(
+                table, privileges.readerBelow(named.oid(), reader), context.role());
+    }
+
+    /// For a condition of a table's policy. Its subqueries run with the privileges that count for the table.
+    ///
+    /// @param named as in [#policiesOf]
+    public Binding ofPolicy(StoredQuery condition, TableDescriptor table, Relation named) {
+        Binding inner = new Binding(this, condition, null);
+        inner.resolution = null;
+        inner.secured = table;
+        inner.reader = privileges.readerBelow(named.oid(), reader);
+        return inner;
+    }
+
+    /// Whether this is part of one of the table's policies.
+    public boolean isInPolicyOf(TableDescriptor table) {
+        return (secured != null && secured.oid() == table.oid())
+                || (outer != null && outer.isInPolicyOf(table));
     }
 
     /// An entry of the stored query's range table; null if there is none at that index.
@@ -229,14 +267,14 @@ public final class Binding {
 
     /// Notes a relation that was found by its name.
     public void names(Relation relation) {
-        privileges.relation(relation, view == null, context.schema());
+        privileges.relation(relation, view == null && secured == null, context.schema());
     }
 
     /// Notes that the statement, or the view being bound, needs a right. Does nothing for what is no named relation.
     ///
     /// @param column its number; 0 for any, negative for the whole relation
     public void needs(Right right, long relation, int column) {
-        privileges.need(checkedAs(), relation, right, column);
+        privileges.need(reader, relation, right, column);
     }
 
     /// Notes that the statement reads a column.
@@ -249,14 +287,7 @@ public final class Binding {
     /// @param columns for each column of the view, the number of the relation's; 0 if it is computed
     public void changesGoTo(Relation base, int[] columns) {
         privileges.base(
-                Check.present(view, "a view is being bound").oid(),
-                checkedAs(),
-                base.oid(),
-                columns);
-    }
-
-    private long checkedAs() {
-        return view == null ? RequiredPrivileges.INVOKER : RequiredPrivileges.readerOf(view);
+                Check.present(view, "a view is being bound").oid(), reader, base.oid(), columns);
     }
 
     public Functions functions() {

@@ -24,6 +24,7 @@ public record Place(String name, boolean aggregates, boolean sets, boolean windo
     public static final Place DEFAULT = new Place("DEFAULT expressions", false, false, false);
     public static final Place CHECK = new Place("check constraints", false, false, false);
     public static final Place TRIGGER = new Place("trigger WHEN conditions", false, false, false);
+    public static final Place POLICY = new Place("policy expressions", false, false, false);
     public static final Place GENERATED =
             new Place("column generation expressions", false, false, false);
     public static final Place INDEX_PREDICATE = new Place("index predicates", false, false, false);

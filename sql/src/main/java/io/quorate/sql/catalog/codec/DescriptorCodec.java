@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
@@ -44,6 +45,9 @@ public final class DescriptorCodec {
 
     /// Of a table with triggers. It has an inheritance too, if only an empty one.
     private static final int WITH_TRIGGERS = 16;
+
+    /// Of a table with [RowSecurity]. It has the parts of the versions before, if only empty ones.
+    private static final int WITH_ROW_SECURITY = 17;
 
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
@@ -125,9 +129,13 @@ public final class DescriptorCodec {
 
     public static ByteSlice write(TableDescriptor table) {
         ByteWriter out = new ByteWriter(256);
-        boolean hasTriggers = !table.triggers().isEmpty();
+        boolean isSecured = !table.rowSecurity().equals(RowSecurity.NONE);
+        boolean hasTriggers = isSecured || !table.triggers().isEmpty();
         boolean inherits = hasTriggers || !table.inheritance().equals(Inheritance.NONE);
-        out.putByte(hasTriggers ? WITH_TRIGGERS : inherits ? WITH_INHERITANCE : VERSION);
+        out.putByte(
+                isSecured
+                        ? WITH_ROW_SECURITY
+                        : hasTriggers ? WITH_TRIGGERS : inherits ? WITH_INHERITANCE : VERSION);
         out.putVarLong(table.oid());
         out.putString(table.schema());
         out.putString(table.name());
@@ -158,6 +166,9 @@ public final class DescriptorCodec {
         out.putVarInt(table.replicas());
         if (inherits) {
             PartitionCodec.write(table.inheritance(), out);
+        }
+        if (isSecured) {
+            RowSecurityCodec.write(table.rowSecurity(), out);
         }
         return out.toSlice();
     }
@@ -215,9 +226,8 @@ public final class DescriptorCodec {
                 parts == null ? null : parts.mapKeys(key -> expression(key, version)),
                 statistics,
                 version >= REPLICAS_SINCE ? in.getVarInt() : 0,
-                version >= WITH_INHERITANCE
-                        ? PartitionCodec.readInheritance(in)
-                        : Inheritance.NONE);
+                version >= WITH_INHERITANCE ? PartitionCodec.readInheritance(in) : Inheritance.NONE,
+                version >= WITH_ROW_SECURITY ? RowSecurityCodec.read(in) : RowSecurity.NONE);
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -347,12 +357,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_TRIGGERS) {
+        if (version < 1 || version > WITH_ROW_SECURITY) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_TRIGGERS);
+                            + WITH_ROW_SECURITY);
         }
         return version;
     }

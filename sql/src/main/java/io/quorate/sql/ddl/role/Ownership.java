@@ -8,6 +8,7 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.RightsDescriptor.Kind;
@@ -15,7 +16,9 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.DefaultRights;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
@@ -158,6 +161,7 @@ public final class Ownership {
             if (heir == null) {
                 dropOwned(role, statement, drops, session);
                 revokeAll(role.oid(), session);
+                new PolicyChanges(session).removeRole(role.oid());
                 continue;
             }
             for (Securable object : ownedBy(role, session.changes().known())) {
@@ -299,6 +303,18 @@ public final class Ownership {
                 lines.put(object.oid(), "owner of " + name);
             } else if (mentions(Acls.grants(schema, object), role)) {
                 lines.put(object.oid(), "privileges for " + name);
+            }
+        }
+        for (TableDescriptor table : schema.tables()) {
+            for (PolicyDescriptor policy : table.rowSecurity().policies()) {
+                if (policy.roles().contains(role)) {
+                    lines.put(
+                            policy.oid(),
+                            "target of policy "
+                                    + policy.name()
+                                    + " on "
+                                    + session.described(table));
+                }
             }
         }
         for (RoleDescriptor creator : schema.roles()) {

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.PartitionIndex;
+import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -119,6 +120,16 @@ final class CatalogDiff {
         if (scope != Catalog.SHARED && before.database(scope) == null) {
             // Nobody else can reach the objects of a new database, but their roles.
             now.rights().forEach((object, rights) -> note(new Traits(""), rights(object, rights)));
+            Traits policies = new Traits("");
+            now.tables()
+                    .values()
+                    .forEach(table ->
+                            table.rowSecurity()
+                                    .policies()
+                                    .forEach(policy ->
+                                            policy.roles()
+                                                    .forEach(role -> depend(policies, role))));
+            note(new Traits(""), policies);
             return;
         }
         // The built-in schema has a descriptor only once it is renamed or dropped.
@@ -308,6 +319,11 @@ final class CatalogDiff {
         for (TriggerDescriptor trigger : table.triggers()) {
             traits.oids().add(trigger.oid());
             traits.targets().addAll(Dependencies.of(trigger, table, after.schema(scope)));
+        }
+        for (PolicyDescriptor policy : table.rowSecurity().policies()) {
+            traits.oids().add(policy.oid());
+            traits.targets().addAll(Dependencies.of(policy, after.schema(scope)));
+            policy.roles().forEach(role -> depend(traits, role));
         }
         table.foreignKeys()
                 .forEach(key -> {

@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -355,6 +356,11 @@ public final class SchemaTransaction {
     /// Whether descriptors may have an [Inheritance].
     public boolean allowsInheritance() {
         return manager.env().clusterVersion() >= Inheritance.CLUSTER_VERSION;
+    }
+
+    /// Whether descriptors may have [RowSecurity].
+    public boolean allowsRowSecurity() {
+        return manager.env().clusterVersion() >= RowSecurity.CLUSTER_VERSION;
     }
 
     /// As [#takeOver], for tables whose rows do not matter any more.

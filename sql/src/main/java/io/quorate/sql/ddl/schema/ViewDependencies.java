@@ -1,9 +1,12 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.MaterializedQuery;
+import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -41,10 +44,11 @@ public final class ViewDependencies {
         return false;
     }
 
-    /// Makes the views that read a relation read its successor, whose columns have the same names. Attaching
+    /// Makes the views and policies that read a relation read its successor, whose columns have the same names. Attaching
     /// and detaching partitions changes oids and column numbers.
     public static void redirect(Relation from, Relation to, DdlSession session) {
         SchemaTransaction changes = session.changes();
+        redirectPolicies(from, to, changes);
         for (Derived reader : readersOf(from.oid(), 0, changes.known())) {
             StoredQuery query = Sources.redirected(reader.query(), from, to);
             if (reader.relation() instanceof ViewDescriptor view) {
@@ -55,6 +59,24 @@ public final class ViewDependencies {
                         table.change()
                                 .query(new MaterializedQuery(query, table.query().populated()))
                                 .build());
+            }
+        }
+    }
+
+    private static void redirectPolicies(Relation from, Relation to, SchemaTransaction changes) {
+        for (TableDescriptor found :
+                changes.known().mentioning(from.oid(), TableDescriptor.class)) {
+            RowSecurity security = found.rowSecurity();
+            for (PolicyDescriptor policy : found.rowSecurity().policies()) {
+                security =
+                        security.with(
+                                policy.mapConditions(query -> Sources.redirected(query, from, to)));
+            }
+            if (!security.equals(found.rowSecurity())) {
+                changes.takeOver(List.of(found));
+                changes.put(
+                        Check.present(changes.known().table(found.oid()), "it is locked")
+                                .withRowSecurity(security));
             }
         }
     }

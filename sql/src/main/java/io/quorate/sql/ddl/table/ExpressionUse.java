@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.table;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
@@ -72,6 +73,21 @@ public record ExpressionUse(
                                 Set.of(),
                                 Dependencies.of(trigger, table, schema),
                                 () -> change(table, now -> now.withoutTrigger(trigger.oid()))));
+            }
+            for (PolicyDescriptor policy : table.rowSecurity().policiesByOid()) {
+                found.add(
+                        new ExpressionUse(
+                                table.oid(),
+                                "policy " + policy.name() + " on " + owner,
+                                Set.of(),
+                                Dependencies.of(policy, schema),
+                                () ->
+                                        change(
+                                                table,
+                                                now ->
+                                                        now.withRowSecurity(
+                                                                now.rowSecurity()
+                                                                        .without(policy.oid())))));
             }
             for (IndexDescriptor index : table.secondary()) {
                 for (ColumnDescriptor column : table.columns()) {

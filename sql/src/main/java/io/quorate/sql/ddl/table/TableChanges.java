@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -149,6 +150,7 @@ public final class TableChanges {
             case AlterAction.SetTablespace set ->
                     StorageHints.accept(List.of(), set.tablespace(), session);
             case AlterAction.SetTriggers set -> new TriggerChanges(session).setState(set, table);
+            case AlterAction.SetRowSecurity set -> new PolicyChanges(session).set(set, table);
             case AlterAction.SetLogged _ -> session.notice("01000", "every table is logged");
             case AlterAction.ColumnHint hint -> StorageHints.accept(hint, table, session);
             case AlterAction.OwnerTo change ->

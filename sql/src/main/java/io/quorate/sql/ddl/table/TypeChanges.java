@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -157,6 +158,22 @@ final class TypeChanges {
                                                 trigger.name(),
                                                 session.described(table),
                                                 column.name()));
+            }
+        }
+        Dependencies.Target changed = new Dependencies.Target(table.oid(), column.id());
+        for (TableDescriptor secured : schema.mentioning(table.oid(), TableDescriptor.class)) {
+            for (PolicyDescriptor policy : secured.rowSecurity().policiesByOid()) {
+                if (Dependencies.of(policy, schema).contains(changed)) {
+                    throw new QuorateException(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "cannot alter type of a column used in a policy definition")
+                            .withDetail(
+                                    "policy %s on %s depends on column \"%s\""
+                                            .formatted(
+                                                    policy.name(),
+                                                    session.described(secured),
+                                                    column.name()));
+                }
             }
         }
         for (Derived view : ViewDependencies.readersOf(table.oid(), column.id(), schema)) {

@@ -222,7 +222,7 @@ public final class ConstraintChecker {
     private static boolean follow(Gone change, Action action, TargetRows targets, Frame frame) {
         boolean stillReferring = false;
         TableKeys.Dependent dependent = change.dependent();
-        TableWriter writer = TableWriter.of(dependent.table(), frame);
+        TableWriter writer = TableWriter.ofAction(dependent.table(), frame);
         int width = dependent.table().rows().table().columns().size();
         boolean deletes = action == Action.CASCADE && change.newRow() == null;
         Triggers triggers = Triggers.of(dependent.table(), frame);

@@ -37,11 +37,19 @@ final class RowWriter implements TableWriter {
     private final TableDescriptor table;
     private final List<PlanNode.NamedCheck> checks;
     private final PlanNode.ChangedTable changed;
+    private final List<PlanNode.NamedCheck> statementChecks;
     private final ConstraintChecks pending;
     private final Frame frame;
     private final Transaction transaction;
 
     RowWriter(PlanNode.ChangedTable changed, Frame frame) {
+        this(changed, changed.viewChecks(), frame);
+    }
+
+    /// @param statementChecks what views and policies ask of new rows
+    RowWriter(
+            PlanNode.ChangedTable changed, List<PlanNode.NamedCheck> statementChecks, Frame frame) {
+        this.statementChecks = statementChecks;
         this.rows = changed.rows();
         this.table = rows.table();
         this.checks = changed.checks();
@@ -64,8 +72,19 @@ final class RowWriter implements TableWriter {
 
     @Override
     public void checkViews(@Nullable Object[] row) {
-        for (PlanNode.NamedCheck check : changed.viewChecks()) {
-            if (!transaction.beforeStatement(() -> frame.passes(check.condition(), row))) {
+        checkStatement(row, BoundCheck.Kind.VIEW, BoundCheck.Kind.PARTITION);
+    }
+
+    /// Refuses a row that row-level security does not let the statement write (42501).
+    void checkPolicies(@Nullable Object[] row, BoundCheck.Kind kind) {
+        checkStatement(row, kind, kind);
+    }
+
+    private void checkStatement(
+            @Nullable Object[] row, BoundCheck.Kind kind, BoundCheck.Kind orKind) {
+        for (PlanNode.NamedCheck check : statementChecks) {
+            if ((check.kind() == kind || check.kind() == orKind)
+                    && !transaction.beforeStatement(() -> frame.passes(check.condition(), row))) {
                 throw violated(check, row);
             }
         }
@@ -73,13 +92,23 @@ final class RowWriter implements TableWriter {
 
     @Override
     public ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] newRow) {
-        checkForTable(newRow);
+        checkForTable(newRow, BoundCheck.Kind.UPDATE_POLICY);
         return table.hasHiddenRowId() ? oldKey : newKey(newRow);
     }
 
     @Override
     public void checkForTable(@Nullable Object[] row) {
+        checkForTable(row, BoundCheck.Kind.INSERT_POLICY);
+    }
+
+    private void checkForTable(@Nullable Object[] row, BoundCheck.Kind policies) {
         compute(row, false);
+        checkPolicies(row, policies);
+        checkComputed(row);
+    }
+
+    /// The table's constraints, for a row that has its generated columns.
+    void checkComputed(@Nullable Object[] row) {
         if (table.partitioning() != null) {
             check(row, true);
         }
@@ -119,6 +148,9 @@ final class RowWriter implements TableWriter {
     private QuorateException violated(PlanNode.NamedCheck check, @Nullable Object[] row) {
         String name = "\"" + check.name() + "\"";
         return switch (check.kind()) {
+            case INSERT_POLICY, UPDATE_POLICY ->
+                    new QuorateException(
+                            ErrorCode.INSUFFICIENT_PRIVILEGE, "new row violates " + check.name());
             case VIEW ->
                     new QuorateException(
                                     ErrorCode.WITH_CHECK_OPTION_VIOLATION,

@@ -18,6 +18,12 @@ sealed interface TableWriter permits RowWriter, TreeWriter {
                 : new TreeWriter(table, members, frame);
     }
 
+    /// For the action of a foreign key, which the statement's views and policies do not limit. A tree that an action
+    /// reaches has none of those.
+    static TableWriter ofAction(PlanNode.ChangedTable table, Frame frame) {
+        return table.members() == null ? new RowWriter(table, List.of(), frame) : of(table, frame);
+    }
+
     /// A row that may be changed: the input's own where nothing is computed into it.
     @Nullable Object[] own(@Nullable Object[] row);
 

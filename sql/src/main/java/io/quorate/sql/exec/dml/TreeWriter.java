@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.algebra.TableTree.Member;
 import io.quorate.sql.catalog.ColumnDescriptor;
@@ -55,7 +56,7 @@ final class TreeWriter implements TableWriter {
 
     @Override
     public void checkForTable(@Nullable Object[] row) {
-        checkIn(route(row), row);
+        checkIn(route(row), row, BoundCheck.Kind.INSERT_POLICY);
     }
 
     @Override
@@ -67,17 +68,20 @@ final class TreeWriter implements TableWriter {
     public ByteSlice checkUpdate(ByteSlice oldKey, @Nullable Object[] newRow) {
         Member from = tree.memberOf(oldKey);
         Member to = tree.isPartitioned() ? route(newRow) : from;
-        @Nullable Object[] stored = checkIn(to, newRow);
+        @Nullable Object[] stored = checkIn(to, newRow, BoundCheck.Kind.UPDATE_POLICY);
         return to.number() == from.number() && to.table().hasHiddenRowId()
                 ? oldKey
                 : writerOf(to).newKey(stored);
     }
 
     /// Returns the member's row, and copies what it computes back.
-    private @Nullable Object[] checkIn(Member member, @Nullable Object[] row) {
+    private @Nullable Object[] checkIn(
+            Member member, @Nullable Object[] row, BoundCheck.Kind policies) {
         @Nullable Object[] stored = stored(member, row);
-        writerOf(member).checkForTable(stored);
+        writerOf(member).compute(stored, false);
         copyBack(member, stored, row);
+        root.checkPolicies(row, policies);
+        writerOf(member).checkComputed(stored);
         return stored;
     }
 

@@ -89,7 +89,8 @@ public final class UpsertOperator extends ChangeOperator {
         List<PlanNode.NamedCheck> checks = node.table().viewChecks();
         checksViewLate =
                 !checks.isEmpty()
-                        && checks.stream().allMatch(check -> check.kind() == BoundCheck.Kind.VIEW);
+                        && checks.stream()
+                                .noneMatch(check -> check.kind() == BoundCheck.Kind.PARTITION);
         this.transaction = frame.run().latest();
     }
 

@@ -95,7 +95,7 @@ public final class RowCounts {
                     aggregate.sets().sets().size() * groups(node, aggregate.groups());
             case Rel.SetOperation operation ->
                     input(node, 0) + (operation.kind() == Rel.SetKind.UNION ? input(node, 1) : 0);
-            case Rel.Scan _, Rel.Sort _, Rel.Limit _ ->
+            case Rel.Scan _, Rel.SecuredScan _, Rel.Sort _, Rel.Limit _ ->
                     throw Check.unreachable("scans and sorts have nodes of their own");
         };
     }

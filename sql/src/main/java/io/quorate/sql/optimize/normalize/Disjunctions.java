@@ -22,7 +22,9 @@ public final class Disjunctions {
                 inputs.isEmpty()
                         ? rel
                         : rel.withInputs(inputs.stream().map(Disjunctions::factored).toList());
-        return same instanceof Rel.Filter || same instanceof Rel.Join
+        return same instanceof Rel.Filter
+                        || same instanceof Rel.SecuredScan
+                        || same instanceof Rel.Join
                 ? same.mapExpressions(Disjunctions::factored)
                 : same;
     }

@@ -99,6 +99,7 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
                             rows);
             case Rel.Change change -> builder.changes().apply(change.statement());
             case Rel.Scan _,
+                    Rel.SecuredScan _,
                     Rel.Filter _,
                     Rel.Project _,
                     Rel.Join _,

@@ -92,7 +92,8 @@ record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path, Cost once)
         List<Expr> filter = new ArrayList<>();
         List<Expr> residual = new ArrayList<>();
         for (Expr conjunct : path.rest()) {
-            if (Slots.isOn(conjunct, outerWidth, Integer.MAX_VALUE)) {
+            if (Slots.isOn(conjunct, outerWidth, Integer.MAX_VALUE)
+                    || scan.read().isOfPolicy(conjunct, outerWidth)) {
                 filter.add(Exprs.shift(conjunct, -outerWidth));
             } else {
                 residual.add(placed.apply(conjunct));
@@ -109,7 +110,7 @@ record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path, Cost once)
                 table.alias(),
                 table.withKey(),
                 access.withConditions(access.conditions().stream().map(placed).toList()),
-                builder.condition(filter),
+                scan.read().filter(filter, builder.compiler()),
                 builder.condition(residual),
                 rows);
     }

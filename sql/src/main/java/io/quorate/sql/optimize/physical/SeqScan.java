@@ -1,5 +1,6 @@
 package io.quorate.sql.optimize.physical;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.SystemView;
@@ -83,14 +84,22 @@ record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
         TableRows table = read.rows(conjuncts);
         if (pushed < 0) {
             return new PlanNode.TableScan(
-                    table, alias, read.scan().withKey(), builder.condition(conjuncts), rows);
+                    table,
+                    alias,
+                    read.scan().withKey(),
+                    read.filter(conjuncts, builder.compiler()),
+                    rows);
         }
         List<Expr> remote = conjuncts.subList(0, pushed);
         PlanNode gathered =
                 builder.pushdown()
                         .scan(
                                 new PlanNode.TableScan(
-                                        table, alias, false, builder.condition(remote), sentRows()),
+                                        table,
+                                        alias,
+                                        false,
+                                        read.filter(remote, builder.compiler()),
+                                        sentRows()),
                                 remote,
                                 sentColumns());
         if (isFullyPushed()) {
@@ -103,7 +112,10 @@ record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
                                 && tableRows() < RegionPushdown.CORRELATED_ROWS_MIN
                         ? new PlanNode.Materialize(gathered, gathered.rows())
                         : gathered;
-        return new PlanNode.Filter(input, builder.compile(Exprs.and(local())), rows);
+        return new PlanNode.Filter(
+                input,
+                Check.present(read.filter(local(), builder.compiler()), "some conjuncts stay"),
+                rows);
     }
 
     private static boolean isCorrelated(List<Expr> conjuncts) {

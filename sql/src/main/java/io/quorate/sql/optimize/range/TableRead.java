@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
@@ -21,13 +22,17 @@ import org.jspecify.annotations.Nullable;
 /// What a query reads of one table or system view: the rows that satisfy some conjuncts, and some columns.
 public final class TableRead {
     private final Rel.Scan scan;
+
+    /// The conjuncts of row-level security. They are also the first of `conjuncts`.
+    private final List<Expr> policy;
+
     private final List<Expr> conjuncts;
     private final BitSet columns;
     private @Nullable List<AccessPath> paths;
 
     /// All rows and columns.
     public TableRead(Rel.Scan scan) {
-        this(scan, List.of(), new BitSet());
+        this(scan, List.of(), List.of(), new BitSet());
         columns.set(0, scan.types().size());
         TableDescriptor table = table();
         MaterializedQuery view = table == null ? null : table.query();
@@ -41,7 +46,14 @@ public final class TableRead {
         }
     }
 
-    private TableRead(Rel.Scan scan, List<Expr> conjuncts, BitSet columns) {
+    /// All columns of the rows that the policies show.
+    public static TableRead of(Rel.SecuredScan secured) {
+        TableRead read = new TableRead(secured.scan()).and(Exprs.conjuncts(secured.condition()));
+        return new TableRead(read.scan, read.conjuncts, read.conjuncts, read.columns);
+    }
+
+    private TableRead(Rel.Scan scan, List<Expr> policy, List<Expr> conjuncts, BitSet columns) {
+        this.policy = policy;
         this.scan = scan;
         this.conjuncts = conjuncts;
         this.columns = columns;
@@ -51,11 +63,11 @@ public final class TableRead {
     public TableRead and(List<Expr> more) {
         List<Expr> all = new ArrayList<>(conjuncts);
         more.forEach(conjunct -> all.add(typed(conjunct, 0)));
-        return new TableRead(scan, all, columns);
+        return new TableRead(scan, policy, all, columns);
     }
 
     public TableRead withColumns(BitSet wanted) {
-        return new TableRead(scan, conjuncts, wanted);
+        return new TableRead(scan, policy, conjuncts, wanted);
     }
 
     public Rel.Scan scan() {
@@ -73,6 +85,30 @@ public final class TableRead {
 
     public List<Expr> conjuncts() {
         return conjuncts;
+    }
+
+    /// Whether a conjunct is one of row-level security, which must be part of the scan's own filter.
+    ///
+    /// @param firstSlot where the table's columns begin in the row that the conjunct reads
+    public boolean isOfPolicy(Expr conjunct, int firstSlot) {
+        return policy.stream().anyMatch(each -> Exprs.shift(each, firstSlot).equals(conjunct));
+    }
+
+    /// Compiles conjuncts over the table's row so that no other sees a row that the policies hide. Every filter of a scan
+    /// is made here.
+    public @Nullable Scalar filter(List<Expr> some, ScalarCompiler compiler) {
+        if (policy.isEmpty()) {
+            return compiler.condition(some);
+        }
+        List<Expr> first = some.stream().filter(policy::contains).toList();
+        List<Expr> ordered = new ArrayList<>(some);
+        ordered.removeAll(first);
+        if (first.isEmpty() || ordered.isEmpty()) {
+            return compiler.condition(some);
+        }
+        // AND goes on after a NULL.
+        ordered.addFirst(new Expr.IsTruth(Exprs.and(first), true, false));
+        return compiler.condition(ordered);
     }
 
     /// The columns that operators above the scan read; the others may be NULL.
@@ -131,7 +167,7 @@ public final class TableRead {
                 scan.alias(),
                 scan.withKey(),
                 path.access(compiler::compile),
-                compiler.condition(path.rest()),
+                filter(path.rest(), compiler),
                 rows);
     }
 

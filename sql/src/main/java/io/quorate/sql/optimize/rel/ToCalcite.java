@@ -36,7 +36,8 @@ public final class ToCalcite {
 
     public RelNode convert(Rel rel) {
         return switch (rel) {
-            case Rel.Scan scan -> scan(scan);
+            case Rel.Scan scan -> scan(new TableRead(scan));
+            case Rel.SecuredScan secured -> scan(TableRead.of(secured));
             case Rel.Filter filter ->
                     filter(convert(filter.input()), Exprs.conjuncts(filter.condition()));
             case Rel.Project project ->
@@ -57,8 +58,8 @@ public final class ToCalcite {
         };
     }
 
-    private RelNode scan(Rel.Scan scan) {
-        TableRead read = new TableRead(scan);
+    private RelNode scan(TableRead read) {
+        Rel.Scan scan = read.scan();
         TableDescriptor table = read.table();
         return new LogicalScan(
                 cluster,

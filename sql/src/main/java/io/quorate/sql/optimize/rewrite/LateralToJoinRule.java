@@ -33,7 +33,9 @@ final class LateralToJoinRule extends NodeRule<AlgebraRel> {
         Decorrelation.Parts parts =
                 decorrelation.split(lateral.right(), lateral.arguments(), width);
         if (parts == null
-                || !(parts.relation() instanceof Rel.Scan || parts.relation() instanceof Rel.Join)
+                || !(parts.relation() instanceof Rel.Scan
+                        || parts.relation() instanceof Rel.SecuredScan
+                        || parts.relation() instanceof Rel.Join)
                 || !parts.outputs().stream()
                         .allMatch(output -> canMoveAbove(lateral.kind(), output, width))) {
             return List.of();

@@ -175,6 +175,14 @@ public final class TreeExpansion {
         if (rel instanceof Rel.Scan scan && scan.tree() != null) {
             return union(scan, scan.tree(), conditions, Expr.Constant.TRUE);
         }
+        if (rel instanceof Rel.SecuredScan(Rel.Scan scan, Expr policy) && scan.tree() != null) {
+            return secured(
+                    union(
+                            scan,
+                            scan.tree(),
+                            KnownConditions.and(conditions, policy),
+                            expandSubqueries(policy)));
+        }
         // A subquery is planned once, above the union.
         if (rel instanceof Rel.Filter(Rel.Scan scan, Expr condition)
                 && scan.tree() != null
@@ -195,14 +203,24 @@ public final class TreeExpansion {
                             lateral.arguments(),
                             lateral.condition());
         }
-        return expanded.mapExpressions(expr ->
-                Exprs.rewrite(
-                        expr,
-                        each ->
-                                each instanceof Expr.Subquery subquery
-                                        ? subquery.withQuery(
-                                                apply(subquery.query()), subquery.type())
-                                        : each));
+        return expanded.mapExpressions(this::expandSubqueries);
+    }
+
+    private Expr expandSubqueries(Expr expr) {
+        return Exprs.rewrite(
+                expr,
+                each ->
+                        each instanceof Expr.Subquery subquery
+                                ? subquery.withQuery(apply(subquery.query()), subquery.type())
+                                : each);
+    }
+
+    /// The union of members, with the filter of each as its row-level security.
+    private static Rel secured(Rel members) {
+        return members instanceof Rel.Filter(Rel.Scan scan, Expr policy)
+                ? new Rel.SecuredScan(scan, policy)
+                : members.withInputs(
+                        members.inputs().stream().map(TreeExpansion::secured).toList());
     }
 
     private Rel union(Rel.Scan scan, TableTree tree, List<Expr> conditions, Expr filter) {

@@ -133,7 +133,18 @@ public sealed interface AlterAction extends Node {
     record SetTriggers(String state, @Nullable Name name, boolean isAll, int position)
             implements AlterAction {}
 
-    /// An action of PostgreSQL that is recognised by its words only: rules, row security,
+    /// `ENABLE`, `DISABLE`, `FORCE` or `NO FORCE ROW LEVEL SECURITY`.
+    ///
+    /// @param isAboutOwner whether it is one of the last two
+    record SetRowSecurity(boolean isAboutOwner, boolean isOn, int position) implements AlterAction {
+        /// As messages call it.
+        public String words() {
+            return (isAboutOwner ? (isOn ? "FORCE" : "NO FORCE") : (isOn ? "ENABLE" : "DISABLE"))
+                    + " ROW SECURITY";
+        }
+    }
+
+    /// An action of PostgreSQL that is recognised by its words only: rules,
     /// replica identity, clustering.
     record Unsupported(String action, int position) implements AlterAction {}
 }

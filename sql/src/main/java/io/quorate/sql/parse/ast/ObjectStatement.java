@@ -194,6 +194,27 @@ public sealed interface ObjectStatement extends Statement {
     record RenameTrigger(Name name, QualifiedName table, Name newName, int position)
             implements ObjectStatement {}
 
+    /// @param command `all`, `select`, `insert`, `update` or `delete`
+    record CreatePolicy(
+            Name name,
+            QualifiedName table,
+            boolean isPermissive,
+            String command,
+            PolicyClauses clauses,
+            int position)
+            implements ObjectStatement {}
+
+    record AlterPolicy(Name name, QualifiedName table, PolicyClauses clauses, int position)
+            implements ObjectStatement {}
+
+    record RenamePolicy(Name name, QualifiedName table, Name newName, int position)
+            implements ObjectStatement {}
+
+    /// TO, USING and WITH CHECK; empty or null where they are not written.
+    record PolicyClauses(
+            List<Name> roles, @Nullable Expression using, @Nullable Expression check, int position)
+            implements Node {}
+
     /// DROP of everything that is named by a name alone, or, for a trigger, rule or policy, by a
     /// name and its table, which then comes first in the qualified name.
     record Drop(

@@ -82,6 +82,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
         if (known != null
                 && known.recorded.reads().holdIn(schema)
                 && known.searchPath.equals(path)
+                && planner.hasPoliciesOfRole(known.recorded.result(), schema)
                 && known.fits(variables)) {
             return known;
         }

@@ -105,6 +105,12 @@ public final class CopyStatements {
         options.requireColumns(target.names(), name -> target.table().column(name) != null);
         Statement insert = Statements.insertParameters(nameOf(target.named()), target.names());
         CompiledPlan plan = planner.plan(insert, schema, target.types());
+        if (session.principal().isLimitedByPolicies(target.table())) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "COPY FROM not supported with row-level security")
+                    .withHint("Use INSERT statements instead.");
+        }
         transactions.requireWritable(plan.physical(), "COPY FROM");
         return plan;
     }

@@ -3,6 +3,7 @@ package io.quorate.sql.session.plancache;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.OpenLiterals.Hole;
 import io.quorate.sql.catalog.Schema;
@@ -32,7 +33,7 @@ public final class PlanSpace {
     private final AtomicBoolean isRetired;
     private final Schema schema;
     private final List<String> searchPath;
-    private final RecentMap<String, CachedPlan> byText;
+    private final RecentMap<String, PlanVariants> byText;
     private final RecentMap<TextKey, Shape> shapes;
 
     /// @param added is told the bytes of each entry before it is added
@@ -73,20 +74,20 @@ public final class PlanSpace {
     /// The plan for a text; null where there is none. Makes no object.
     ///
     /// @param text takes `sql` apart
-    public @Nullable CachedPlan find(String sql, StatementText text) {
-        CachedPlan same = findSame(sql);
+    public @Nullable CachedPlan find(String sql, StatementText text, Principal role) {
+        CachedPlan same = findSame(sql, role);
         if (same != null) {
             return same;
         }
         return text.take(sql)
                         && text.literals() > 0
                         && shapes.get(text.rest()) instanceof Shape.Known known
-                ? valid(known.plans().get(text.closedTexts(known.holes())))
+                ? valid(known.plans().get(text.closedTexts(known.holes())), role)
                 : null;
     }
 
-    private @Nullable CachedPlan valid(@Nullable CachedPlan known) {
-        return known != null && known.plan().reads().holdIn(schema) ? known : null;
+    private @Nullable CachedPlan valid(@Nullable PlanVariants known, Principal role) {
+        return known == null ? null : known.find(schema, role);
     }
 
     /// Remembers the plan that was made for a text.
@@ -96,6 +97,7 @@ public final class PlanSpace {
     public void learn(
             String sql,
             StatementText text,
+            Principal role,
             CompiledPlan plan,
             OpenLiterals literals,
             Function<OpenLiterals, CompiledPlan> planner) {
@@ -107,7 +109,7 @@ public final class PlanSpace {
         if (shape == null || !shape.holdsIn(schema)) {
             added.accept(KEY_BYTES + 2L * sql.length());
             shapes.put(text.rest().copy(), new Shape.Seen());
-        } else if (shape instanceof Shape.Refused || hasPlan(shape, text)) {
+        } else if (shape instanceof Shape.Refused || hasPlan(shape, text, role)) {
             learnSame(sql, plan, literals);
         } else if (admits(sql)) {
             shapes.put(text.rest().copy(), opened(shape, text, plan, planner));
@@ -115,14 +117,14 @@ public final class PlanSpace {
     }
 
     /// If so, that plan does not serve the text's values.
-    private boolean hasPlan(Shape shape, StatementText text) {
+    private boolean hasPlan(Shape shape, StatementText text, Principal role) {
         return shape instanceof Shape.Known known
-                && valid(known.plans().get(text.closedTexts(known.holes()))) != null;
+                && valid(known.plans().get(text.closedTexts(known.holes())), role) != null;
     }
 
     /// The plan that [#learnSame] was given with the key.
-    public @Nullable CachedPlan findSame(String key) {
-        return valid(byText.get(key));
+    public @Nullable CachedPlan findSame(String key, Principal role) {
+        return valid(byText.get(key), role);
     }
 
     /// Remembers a plan for one text alone.
@@ -130,15 +132,18 @@ public final class PlanSpace {
     /// @param key the text, or one that no text is equal to
     public void learnSame(String key, CompiledPlan plan, OpenLiterals literals) {
         if (!literals.readsSession() && key.length() <= StatementText.LENGTH_MAX && admits(key)) {
-            byText.put(key, new CachedPlan.OfText(plan, planBytes()));
+            byText.put(
+                    key,
+                    PlanVariants.of(
+                            new CachedPlan.OfText(plan, planBytes()), byText.get(key), schema));
         }
     }
 
     void removeOutdated() {
-        byText.removeIf(known -> valid(known) == null);
+        byText.removeIf(known -> known.areOutdatedIn(schema));
         shapes.removeIf(shape -> {
             if (shape instanceof Shape.Known known) {
-                known.plans().removeIf(each -> valid(each) == null);
+                known.plans().removeIf(each -> each.areOutdatedIn(schema));
             }
             return !shape.holdsIn(schema);
         });
@@ -168,7 +173,7 @@ public final class PlanSpace {
         return PLAN_BYTES + StatementMemory.planBytes();
     }
 
-    private static Shape opened(
+    private Shape opened(
             Shape before,
             StatementText text,
             CompiledPlan plan,
@@ -193,10 +198,14 @@ public final class PlanSpace {
                 || !open.physical().columns().equals(plan.physical().columns())) {
             return new Shape.Refused(plan.reads());
         }
+        TextKey closed = text.closedTexts(holes).copy();
         known.plans()
                 .put(
-                        text.closedTexts(holes).copy(),
-                        new CachedPlan.OfShape(open, holes, planBytes()));
+                        closed,
+                        PlanVariants.of(
+                                new CachedPlan.OfShape(open, holes, planBytes()),
+                                known.plans().get(closed),
+                                schema));
         return known;
     }
 }

@@ -25,7 +25,7 @@ sealed interface Shape {
 
     /// @param plans by the texts of the literals that have no hole
     /// @param holes the first plan's; which literals have one is the same for all plans
-    record Known(@Nullable Hole[] holes, SchemaReads reads, RecentMap<TextKey, CachedPlan> plans)
+    record Known(@Nullable Hole[] holes, SchemaReads reads, RecentMap<TextKey, PlanVariants> plans)
             implements Shape {
         /// Plans that differ in an ORDER BY 1, a LIMIT 10 or the like.
         private static final int PLANS_MAX = 64;

@@ -76,13 +76,15 @@ public final class CachedPlans {
         if (same != null && same.space() == space && same.sql().equals(sql)) {
             return same.script();
         }
-        CachedPlan plan = space.find(sql, text);
+        CachedPlan plan = space.find(sql, text, session.principal());
         StatementHandle handle = handle(sql, UNDECLARED, plan);
         if (handle == null) {
             return null;
         }
         List<ScriptStatement> script = List.of(handle);
-        if (plan instanceof CachedPlan.OfText && plan.bytes() <= REPEATED_BYTES_MAX) {
+        if (plan instanceof CachedPlan.OfText
+                && plan.bytes() <= REPEATED_BYTES_MAX
+                && !plan.plan().privileges().policies().dependOnRole()) {
             repeated[place] = new Repeated(space, sql, script);
         }
         return script;
@@ -95,7 +97,9 @@ public final class CachedPlans {
             return null;
         }
         CachedPlan known =
-                isDeclared(declared) ? space.findSame(key(sql, declared)) : space.find(sql, text);
+                isDeclared(declared)
+                        ? space.findSame(key(sql, declared), session.principal())
+                        : space.find(sql, text, session.principal());
         return handle(sql, declared, known);
     }
 
@@ -135,7 +139,7 @@ public final class CachedPlans {
         if (isDeclared(declared)) {
             space.learnSame(key(sql, declared), plan, literals);
         } else {
-            space.learn(sql, text, plan, literals, planner);
+            space.learn(sql, text, session.principal(), plan, literals, planner);
         }
     }
 

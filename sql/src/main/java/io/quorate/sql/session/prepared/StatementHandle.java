@@ -1,5 +1,6 @@
 package io.quorate.sql.session.prepared;
 
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Client;
@@ -175,14 +176,14 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         parameterOids = null;
     }
 
-    /// The plan, if it is valid in this schema and was made for this search path.
-    @Nullable CompiledPlan planFor(Schema schema, List<String> searchPath) {
+    /// The plan, if it is valid in this schema and was made for this search path and the policies of this role.
+    @Nullable CompiledPlan planFor(Schema schema, List<String> searchPath, Principal role) {
         if (dropped != null) {
             plan = dropped.get();
             dropped = null;
         }
         return plan != null
-                        && plan.reads().holdIn(schema)
+                        && plan.holdsFor(schema, role)
                         && plannedPath.equals(searchPath)
                         && (sessionLiterals == null || sessionLiterals.holdIn(schema))
                 ? plan
@@ -190,8 +191,8 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     }
 
     /// The tree as it was bound last, if its plan is still valid.
-    @Nullable BoundStatement boundFor(Schema schema, List<String> searchPath) {
-        return planFor(schema, searchPath) == null ? null : bound;
+    @Nullable BoundStatement boundFor(Schema schema, List<String> searchPath, Principal role) {
+        return planFor(schema, searchPath, role) == null ? null : bound;
     }
 
     /// Takes what the statement is bound to, in the schema for which it was planned last.

@@ -6,6 +6,7 @@ import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.AppliedPolicies;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
@@ -158,7 +159,7 @@ public final class StatementPlanner {
     /// The plan for all values: the handle's own unless something that it depends on has changed.
     public CompiledPlan genericPlanOf(StatementHandle handle, Schema schema) {
         memory.use(handle);
-        CompiledPlan known = handle.planFor(schema, session.searchPath());
+        CompiledPlan known = handle.planFor(schema, session.searchPath(), session.principal());
         if (known != null) {
             return known;
         }
@@ -177,7 +178,7 @@ public final class StatementPlanner {
 
     /// As [#genericPlanOf], but null where that would plan again.
     public @Nullable CompiledPlan validPlanOf(StatementHandle handle, Schema schema) {
-        return handle.planFor(schema, session.searchPath());
+        return handle.planFor(schema, session.searchPath(), session.principal());
     }
 
     /// A plan to run now, if the session's role may.
@@ -186,8 +187,27 @@ public final class StatementPlanner {
         return authorize(planUnchecked(statement, schema, declaredTypes));
     }
 
-    /// A plan that is authorized before each run, or that the system runs for itself.
-    public CompiledPlan planUnchecked(
+    /// A plan that the system runs for itself. It needs no privileges, and sees the rows that policies hide.
+    public CompiledPlan planForSystem(Statement statement, Schema schema) {
+        return compile(
+                statement,
+                bind(
+                        statement,
+                        schema,
+                        (_, context) ->
+                                binder.bindWithPrivileges(
+                                        statement,
+                                        new BindContext(
+                                                context.schema(),
+                                                context.searchPath(),
+                                                context.format()),
+                                        List.of(),
+                                        OpenLiterals.none())),
+                null);
+    }
+
+    /// A plan that is authorized before each run.
+    private CompiledPlan planUnchecked(
             Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
         return plan(statement, schema, declaredTypes, OpenLiterals.none());
     }
@@ -195,6 +215,10 @@ public final class StatementPlanner {
     /// Throws unless the session's role may run the plan. At an old snapshot it needs the privileges then too.
     public CompiledPlan authorize(CompiledPlan plan) {
         Principal principal = session.principal();
+        AppliedPolicies policies = plan.privileges().policies();
+        if (policies.dependOnRole() && session.settings().require("row_security").equals("off")) {
+            policies.requireNone(principal);
+        }
         plan.privileges().check(principal);
         Schema seen = session.schema();
         if (seen.version() < principal.schema().version() && !principal.isSuperuser()) {
@@ -209,7 +233,7 @@ public final class StatementPlanner {
     }
 
     private BoundStatement boundOf(StatementHandle handle, Schema schema) {
-        BoundStatement bound = handle.boundFor(schema, session.searchPath());
+        BoundStatement bound = handle.boundFor(schema, session.searchPath(), session.principal());
         if (bound == null) {
             bound =
                     bind(handle.statement(), schema, declaredOf(handle), OpenLiterals.none())
@@ -300,10 +324,16 @@ public final class StatementPlanner {
                             new BindContext(
                                     seen,
                                     session.searchPath(),
-                                    format.withNames(new RecordedNames(format.names(), seen)));
+                                    format.withNames(new RecordedNames(format.names(), seen)),
+                                    session.principal());
                     return planning(statement, () -> how.apply(binder, context));
                 };
         return session.transactions().resolve(schema, seen -> SchemaReads.record(seen, binding));
+    }
+
+    /// Whether a bound statement has the row-level security policies of the session's role.
+    public boolean hasPoliciesOfRole(Binder.Bound bound, Schema schema) {
+        return bound.privileges().policies().holdFor(session.principal(), schema);
     }
 
     private Planner planner() {

@@ -118,7 +118,7 @@ final class SettingCatalog {
         alwaysDefault("lc_monetary", "C", SettingCatalog::locale);
         alwaysDefault("lc_numeric", "C", SettingCatalog::locale);
         alwaysDefault("lc_time", "C", SettingCatalog::locale);
-        alwaysDefault("row_security", "on", bool());
+        applied("row_security", "on", bool());
 
         alwaysDefault("xmlbinary", "base64", oneOf("base64", "hex"));
         alwaysDefault("xmloption", "content", oneOf("content", "document"));

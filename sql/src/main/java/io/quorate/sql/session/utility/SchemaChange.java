@@ -153,7 +153,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         TableDescriptor table = Check.present(schema.table(oid), "its checks are pending");
         // The plan of a change has all constraints of its table. This one never runs.
         Statement delete = Statements.delete(Relations.ownRows(table, null), null);
-        PlanNode root = planner.planUnchecked(delete, schema, List.of()).physical().root();
+        PlanNode root = planner.planForSystem(delete, schema).physical().root();
         return ((PlanNode.Delete) root).table();
     }
 
@@ -245,7 +245,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public @Nullable Object @Nullable [] firstRow(Query query) {
         Schema schema = transactions.schema();
-        return firstRow(planner.planUnchecked(query, schema, List.of()), schema);
+        return firstRow(planner.planForSystem(query, schema), schema);
     }
 
     private @Nullable Object @Nullable [] firstRow(CompiledPlan plan, Schema schema) {
@@ -257,13 +257,13 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public Execution rows(Query query) {
         Schema schema = transactions.schema();
-        return start(planner.planUnchecked(query, schema, List.of()), schema);
+        return start(planner.planForSystem(query, schema), schema);
     }
 
     @Override
     public void change(DataStatement statement) {
         Schema schema = transactions.schema();
-        CompiledPlan plan = planner.planUnchecked(statement, schema, List.of());
+        CompiledPlan plan = planner.planForSystem(statement, schema);
         try (Execution execution = start(plan, schema)) {
             while (execution.next() != null) {
                 Cancellation.check();
@@ -314,7 +314,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     // Definitions.
 
     private BindContext bindContext() {
-        return new BindContext(changes().known(), searchPath(), session.format());
+        return new BindContext(changes().known(), searchPath(), session.format(), principal());
     }
 
     @Override

@@ -125,6 +125,8 @@ public final class ClassFamily {
                         "relhastriggers",
                         !table.triggers().isEmpty()
                                 || hasForeignKeys(schema, part == null ? table : part.table()))
+                .set("relrowsecurity", table.rowSecurity().isEnabled())
+                .set("relforcerowsecurity", table.rowSecurity().isForced())
                 .set("relhassubclass", hasChildren)
                 .set("relispartition", bound != null)
                 .set("relpartbound", bound == null ? null : PartitionFamily.storedBound(bound))

@@ -241,10 +241,13 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 : AstPrinter.definition(shown, pretty);
     }
 
-    /// A value of a `pg_node_tree` column: a partition bound, or stored expressions separated by commas.
+    /// A value of a `pg_node_tree` column: a partition bound, the condition of a policy, or stored expressions separated by commas.
     public @Nullable String nodeTree(String tree, long relationOid, boolean pretty) {
         if (tree.equals("DEFAULT") || tree.startsWith("FOR VALUES ")) {
             return Objects.requireNonNullElse(PartitionFamily.bound(relationOid, this), tree);
+        }
+        if (PolicyFamily.isCondition(tree)) {
+            return PolicyFamily.condition(tree, relationOid, this, pretty);
         }
         TableDescriptor table = names.objects().table(relationOid);
         List<@Nullable String> shown = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -169,6 +170,13 @@ public final class DependFamily {
                     List.of(AUTOMATIC, NORMAL))) {
                 add(constraint(check.oid()), self, AUTOMATIC);
             }
+        }
+        for (PolicyDescriptor policy : table.rowSecurity().policies()) {
+            Address address = new Address(CommentTarget.POLICY, policy.oid(), 0);
+            add(address, self, AUTOMATIC);
+            Set<Dependencies.Target> targets = Dependencies.of(policy, schema);
+            targets.remove(new Dependencies.Target(table.oid(), 0));
+            onTargets(address, targets);
         }
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
             Address address = constraint(key.oid());

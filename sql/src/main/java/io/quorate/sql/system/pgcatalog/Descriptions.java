@@ -24,6 +24,8 @@ public final class Descriptions {
                     CommentTarget.ROUTINE,
                     "pg_trigger",
                     CommentTarget.TRIGGER,
+                    "pg_policy",
+                    CommentTarget.POLICY,
                     "pg_extension",
                     CommentTarget.EXTENSION,
                     "pg_database",

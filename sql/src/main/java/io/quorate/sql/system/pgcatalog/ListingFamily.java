@@ -59,6 +59,7 @@ public final class ListingFamily {
                 table(rows, table.schema(), table.name())
                         .set("tableowner", RoleFamily.ownerName(schema, table.oid()))
                         .set("hastriggers", !table.triggers().isEmpty())
+                        .set("rowsecurity", table.rowSecurity().isEnabled())
                         .set("hasindexes", !ClassFamily.visibleIndexes(table).isEmpty());
             }
         }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.quorate.common.metrics.Metrics;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
@@ -32,11 +34,12 @@ final class PlanSpaceTest {
                     SchemaObjects.NONE,
                     new SystemCatalog(new Metrics(), Functions.builtin()).views());
     private final PlanSpace space = new PlanCache(1 << 24).space(schema, PATH);
+    private final Principal role = Principal.of(space.schema(), RoleDirectory.SUPERUSER);
     private final StatementText text = new StatementText();
 
     private void plan(String sql) {
         OpenLiterals literals = OpenLiterals.none();
-        space.learn(sql, text, plan(sql, literals), literals, open -> plan(sql, open));
+        space.learn(sql, text, role, plan(sql, literals), literals, open -> plan(sql, open));
     }
 
     private CompiledPlan plan(String sql, OpenLiterals literals) {
@@ -55,7 +58,7 @@ final class PlanSpaceTest {
     }
 
     private @Nullable Object @Nullable [] literalsOf(String sql) {
-        CachedPlan known = space.find(sql, text);
+        CachedPlan known = space.find(sql, text, role);
         return known == null ? null : known.literals(text, () -> SessionFormat.DEFAULT);
     }
 
@@ -80,7 +83,7 @@ final class PlanSpaceTest {
                 before = threads.getCurrentThreadAllocatedBytes();
             }
             for (String sql : texts) {
-                found += space.find(sql, text) == null ? 0 : 1;
+                found += space.find(sql, text, role) == null ? 0 : 1;
             }
         }
         long after = threads.getCurrentThreadAllocatedBytes();
