@@ -31,7 +31,7 @@ class LayoutTest {
                     "io.netty",
                     List.of("io.quorate.pgwire", "io.quorate.server.net"),
                     "org.bouncycastle",
-                    List.of("io.quorate.server.security"),
+                    List.of("io.quorate.server.security", "io.quorate.sql.function.crypto"),
                     "io.prometheus",
                     List.of("io.quorate.common.metrics", "io.quorate.server.monitor"),
                     "picocli",

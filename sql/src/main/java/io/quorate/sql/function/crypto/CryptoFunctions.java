@@ -1,4 +1,4 @@
-package io.quorate.sql.function.text;
+package io.quorate.sql.function.crypto;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
