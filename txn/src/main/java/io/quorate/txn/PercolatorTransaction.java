@@ -20,6 +20,7 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.NestedWrites;
 import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.internal.InsertChecks;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import io.quorate.txn.read.ReadSet;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// A transaction as its session uses it. This class keeps the boundaries of statements and savepoints, and hands the
 /// rest to its parts: [TransactionLifetime], [Snapshots], [TransactionReads], [RowLocking], [TransactionWrites] and
 /// [TransactionEnd]. Each of them uses only those named before it.
-final class PercolatorTransaction implements InternalTransaction {
+final class PercolatorTransaction implements InternalTransaction, InsertChecks {
     private static final TransactionOptions READ_ONLY =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, true, true, 0);
 
@@ -469,6 +470,11 @@ final class PercolatorTransaction implements InternalTransaction {
     public void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
         showNestedWrites();
         writes.insert(key, value, duplicate);
+    }
+
+    @Override
+    public void checkInserts() {
+        writes.checkInsertsSince(statementMark);
     }
 
     @Override

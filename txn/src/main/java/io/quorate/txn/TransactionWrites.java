@@ -1,6 +1,8 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
@@ -10,11 +12,17 @@ import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
+import io.quorate.txn.call.ValueBudget;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Buffers a transaction's writes, each with its *floor*: the timestamp after which another transaction's version of the
 /// key is a conflict.
 final class TransactionWrites {
+    private static final int CHECKED_KEYS_MAX = 256;
+
     private final Services services;
     private final TransactionOptions options;
     private final TransactionLifetime lifetime;
@@ -137,6 +145,32 @@ final class TransactionWrites {
                 before != null && isLocked ? before.floor() : floorOver(before));
         if (locking.isPessimistic()) {
             locking.defer(key, RowLock.NO_KEY_UPDATE);
+        }
+    }
+
+    /// A key whose lock is held was checked when that was taken.
+    void checkInsertsSince(int mark) {
+        for (int from = mark; from < buffer.mark(); from += CHECKED_KEYS_MAX) {
+            Cancellation.check();
+            List<ByteSlice> keys =
+                    IntStream.range(from, Math.min(buffer.mark(), from + CHECKED_KEYS_MAX))
+                            .mapToObj(buffer::keyAt)
+                            .filter(key ->
+                                    buffer.mustNotExist(key)
+                                            && !locks.holds(key, RowLock.NO_KEY_UPDATE))
+                            .distinct()
+                            .toList();
+            Map<ByteSlice, ByteSlice> found =
+                    keys.isEmpty()
+                            ? Map.of()
+                            : snapshots
+                                    .reader()
+                                    .getAll(keys.stream().sorted().toList(), ValueBudget.ofLocks());
+            for (ByteSlice key : keys) {
+                if (found.containsKey(key)) {
+                    throw Check.present(buffer.duplicateOf(key), "the key must not exist");
+                }
+            }
         }
     }
 

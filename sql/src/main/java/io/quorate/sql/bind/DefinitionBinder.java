@@ -266,6 +266,16 @@ public final class DefinitionBinder {
         return deparser(resolution).expression(expression, table);
     }
 
+    /// A stored CHECK condition, over the table's row.
+    public Expr bindCheck(String stored, TableDescriptor table) {
+        return new TableExpressions(binding(null)).check(Parser.parseExpression(stored), table);
+    }
+
+    /// A stored partition key, over the row of a table with its columns.
+    public Expr bindPartitionKey(String stored, TableDescriptor table) {
+        return new TableExpressions(binding(null)).ofPartitionKey(stored, table);
+    }
+
     /// The type of a stored expression over a table.
     public SqlType typeOf(String stored, TableDescriptor table) {
         return new TableExpressions(binding(null))

@@ -393,6 +393,20 @@ public final class DdlExecutor {
         }
     }
 
+    /// See [Parentage#detachConcurrently].
+    public List<TableDescriptor> detachConcurrently(
+            TableStatement.AlterTable statement,
+            AlterAction.DetachPartition detach,
+            DdlSession session) {
+        upgradeFor(statement, session);
+        if (Relations.find(statement.name(), session) instanceof TableDescriptor table
+                && table.isPartitioned()) {
+            return new Parentage(indexes, session).detachConcurrently(table, detach);
+        }
+        alterTable(statement, session);
+        return List.of();
+    }
+
     /// Shared storage cannot keep what only one partition has, and would copy rows for ATTACH and DETACH.
     private static void upgradeFor(TableStatement.AlterTable statement, DdlSession session) {
         Relation relation = Relations.find(statement.name(), session);

@@ -16,11 +16,16 @@ import io.quorate.sql.plan.PlanNode;
 /// An INSERT run once per row of COPY, which is one statement all the same: what its rows refer to is
 /// looked for in batches, and where they refer to each other, at the end. For one thread.
 public final class RepeatedInsert {
-    private final CompiledPlan plan;
+    private CompiledPlan plan;
     private final ConstraintChecks checks = new ConstraintChecks();
 
     public RepeatedInsert(CompiledPlan plan) {
         this.plan = plan;
+    }
+
+    /// Later rows go by another plan for the same table.
+    public void continueWith(CompiledPlan newPlan) {
+        plan = newPlan;
     }
 
     /// Inserts the row that the context's parameters make. False if a trigger skipped it.

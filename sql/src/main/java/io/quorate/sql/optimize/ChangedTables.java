@@ -23,13 +23,14 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -60,7 +61,8 @@ final class ChangedTables {
     /// The first of the tables.
     ///
     /// @param members chooses those of its tree that the statement may write to
-    ChangedTable plan(List<BoundTable> reached, Function<TableTree, BitSet> members) {
+    ChangedTable plan(
+            List<BoundTable> reached, Function<TableTree, TreeExpansion.Targets> members) {
         BoundTable first = reached.getFirst();
         reached.stream()
                 .skip(first.members() == null ? 0 : 1)
@@ -82,17 +84,23 @@ final class ChangedTables {
                                 trees::allOf));
     }
 
-    private ChangedTable plan(BoundTable table, Function<TableTree, BitSet> chosen) {
+    private ChangedTable plan(BoundTable table, Function<TableTree, TreeExpansion.Targets> chosen) {
         BoundTable.Members below = table.members();
         PlanNode.Members members = null;
         if (below != null) {
             Map<Integer, ChangedTable> tables = new TreeMap<>();
-            chosen.apply(below.tree()).stream()
+            TreeExpansion.Targets targets = chosen.apply(below.tree());
+            targets.possible().stream()
                     .forEach(
                             number -> tables.put(number, plan(below.tables().get(number), chosen)));
+            Set<Integer> onDemand = new HashSet<>(tables.keySet());
+            onDemand.removeIf(targets.expected()::get);
             members =
                     new PlanNode.Members(
-                            below.tree(), compiler.compileAll(below.tree().keys()), tables);
+                            below.tree(),
+                            compiler.compileAll(below.tree().keys()),
+                            tables,
+                            onDemand);
         }
         ChangedTable changed =
                 new ChangedTable(

@@ -22,7 +22,6 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -113,7 +112,7 @@ final class StatementPlanner {
                                 conflict != null
                                                 && tree.movesRowsBy(
                                                         positions(conflict.assignments()))
-                                        ? trees.allOf(tree)
+                                        ? trees.anyOf(tree)
                                         : trees.membersTaking(tree, insert.source())),
                 conflict(insert.conflict()),
                 returning(insert.returns(), insert.returning()),
@@ -151,7 +150,7 @@ final class StatementPlanner {
                         update.reached(),
                         tree ->
                                 tree.movesRowsBy(positions(update.assignments()))
-                                        ? trees.allOf(tree)
+                                        ? trees.anyOf(tree)
                                         : trees.membersRead(tree)),
                 positions(update.assignments()),
                 values(update.assignments()),
@@ -198,7 +197,7 @@ final class StatementPlanner {
                         tree ->
                                 merge.branches().stream()
                                                 .anyMatch(branch -> routes(branch.action(), tree))
-                                        ? trees.allOf(tree)
+                                        ? trees.anyOf(tree)
                                         : trees.membersRead(tree)),
                 branches,
                 source.rows());
@@ -212,7 +211,7 @@ final class StatementPlanner {
 
     /// The first of the tables, with what foreign keys ask of it and the others.
     private PlanNode.ChangedTable table(
-            List<BoundTable> reached, Function<TableTree, BitSet> members) {
+            List<BoundTable> reached, Function<TableTree, TreeExpansion.Targets> members) {
         // The queries of referential actions do not count towards the statement's path and cost.
         return new ChangedTables(
                         compiler(),

@@ -64,11 +64,14 @@ final class AlterActions {
         }
         if (tokens.accept("detach", "partition")) {
             QualifiedName child = grammar.names.qualified();
-            if (tokens.accept("finalize")) {
-                return new AlterAction.Unsupported("DETACH PARTITION FINALIZE", position);
-            }
-            tokens.accept("concurrently");
-            return new AlterAction.DetachPartition(child, position);
+            return new AlterAction.DetachPartition(
+                    child,
+                    tokens.accept("finalize")
+                            ? AlterAction.DetachPartition.Mode.FINALIZE
+                            : tokens.accept("concurrently")
+                                    ? AlterAction.DetachPartition.Mode.CONCURRENTLY
+                                    : AlterAction.DetachPartition.Mode.PLAIN,
+                    position);
         }
         return placement(position);
     }

@@ -16,6 +16,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// One step of a plan. Its rows are arrays; [#rows] is how many the planner expects.
@@ -466,7 +467,12 @@ public sealed interface PlanNode {
     ///
     /// @param keys those of the tree, compiled
     /// @param tables by the number of the member
-    record Members(TableTree tree, List<Scalar> keys, Map<Integer, ChangedTable> tables) {}
+    /// @param onDemand the numbers of those that are locked only when a row is routed there
+    record Members(
+            TableTree tree,
+            List<Scalar> keys,
+            Map<Integer, ChangedTable> tables,
+            Set<Integer> onDemand) {}
 
     /// A column that is computed from the others of its row.
     record GeneratedColumn(int position, boolean hidden, Scalar value) {}

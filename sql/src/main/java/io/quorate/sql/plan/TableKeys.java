@@ -106,7 +106,7 @@ public final class TableKeys {
     }
 
     /// The tables that a change may look at or write to, its own first. A partitioned table is not among them.
-    List<TableDescriptor> reached() {
+    public List<TableDescriptor> reached() {
         List<TableDescriptor> known = reached;
         if (known == null) {
             known = findReached();

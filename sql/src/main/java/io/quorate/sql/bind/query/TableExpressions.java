@@ -158,7 +158,7 @@ public final class TableExpressions {
     }
 
     /// A stored partition key, over the table's row. Like a constraint, it needs no privilege.
-    Expr ofPartitionKey(String sql, TableDescriptor table) {
+    public Expr ofPartitionKey(String sql, TableDescriptor table) {
         Expression key = Parser.parseExpression(sql);
         return coercer.settled(
                 new ExpressionBinder(binding, scopeOf(table), Place.CHECK).bind(key),

@@ -114,6 +114,19 @@ final class InheritedParts {
         childrenOf(child).forEach(below -> giveCheck(copy, below, tellsMerge));
     }
 
+    /// Adds a check that all rows are known to satisfy, also those of transactions that are still writing.
+    void addHeldCheck(CheckDescriptor check, TableDescriptor found) {
+        TableDescriptor table = current(found);
+        changes.put(
+                table.withChecks(
+                        Stream.concat(table.checks().stream(), Stream.of(check)).toList()));
+        for (TableDescriptor child : childrenOf(table)) {
+            CheckDescriptor copy = check.withOid(changes.newId());
+            addHeldCheck(copy, child);
+            link(child, copy.oid(), check.oid());
+        }
+    }
+
     private static void requireMergeable(
             CheckDescriptor check, CheckDescriptor own, TableDescriptor child) {
         boolean isNoInherit = child.inheritance().noInherit().contains(own.oid());

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.hierarchy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Inheritance;
@@ -148,9 +149,17 @@ public final class Parentage {
                                         table.visibleColumns().stream()
                                                 .map(ColumnDescriptor::id)
                                                 .toList())));
-        Hierarchy.tree(current(table), changes.known()).forEach(this::requireRowsInBounds);
+        for (TableDescriptor each : Hierarchy.tree(current(table), changes.known())) {
+            if (!BoundChecks.proveInside(each, current(table), session)) {
+                requireRowsInBounds(each);
+            }
+        }
         for (TableDescriptor rest : defaults) {
-            Hierarchy.tree(current(rest), changes.known()).forEach(this::requireRowsInDefault);
+            for (TableDescriptor each : Hierarchy.tree(current(rest), changes.known())) {
+                if (!BoundChecks.proveOutside(each, parent, bound, session)) {
+                    requireRowsInDefault(each);
+                }
+            }
         }
         parent.checks().forEach(check -> parts.giveCheck(check, table, false));
         parts.giveKeys(parent, table);
@@ -187,6 +196,40 @@ public final class Parentage {
     }
 
     public void detach(TableDescriptor parent, AlterAction.DetachPartition detach) {
+        TableDescriptor table = partitionToDetach(parent, detach);
+        changes.changeChildrenOf(parent);
+        takeOverUnreferenced(table);
+        release(current(table), parent);
+    }
+
+    /// The first step of DETACH CONCURRENTLY. The partition's writers go on: their rows are valid in the detached table.
+    ///
+    /// @return the tables that may still have writers who take them for partitions
+    public List<TableDescriptor> detachConcurrently(
+            TableDescriptor parent, AlterAction.DetachPartition detach) {
+        TableDescriptor table = partitionToDetach(parent, detach);
+        changes.changeChildrenOf(parent);
+        List<TableDescriptor> tree = Hierarchy.tree(table, changes.known());
+        // Rows that refer to it have to be searched for, and a deferred check would no longer look
+        // into it.
+        if (!Hierarchy.referencesAbove(table, changes.known()).isEmpty()
+                || parent.foreignKeys().stream().anyMatch(key -> key.deferral().isDeferrable())) {
+            takeOverUnreferenced(table);
+        } else {
+            tree.forEach(changes::lockAgainstChanges);
+        }
+        List<TableDescriptor> before = tree.stream().map(this::current).toList();
+        CheckDescriptor check = BoundChecks.replacing(current(table), session);
+        release(current(table), parent);
+        if (check != null) {
+            parts.addHeldCheck(check, table);
+        }
+        before.forEach(each -> changes.put(current(each).compatibleWith(each)));
+        return tree.stream().map(this::current).toList();
+    }
+
+    private TableDescriptor partitionToDetach(
+            TableDescriptor parent, AlterAction.DetachPartition detach) {
         if (!parent.isPartitioned()) {
             throw new QuorateException(
                     ErrorCode.INVALID_OBJECT_DEFINITION,
@@ -199,7 +242,13 @@ public final class Parentage {
                     "relation \"%s\" is not a partition of relation \"%s\""
                             .formatted(table.name(), parent.name()));
         }
-        changes.changeChildrenOf(parent);
+        if (detach.mode() == AlterAction.DetachPartition.Mode.FINALIZE) {
+            throw DdlErrors.noPendingDetach(table.name());
+        }
+        return table;
+    }
+
+    private void takeOverUnreferenced(TableDescriptor table) {
         // Also waits for the transactions that have referred to one of its rows.
         takeOverTree(table);
         for (Schema.Reference reference : Hierarchy.referencesAbove(table, changes.known())) {
@@ -215,7 +264,6 @@ public final class Parentage {
                             "a referenced table exists"),
                     session);
         }
-        release(current(table), parent);
     }
 
     public void inherit(TableDescriptor found, AlterAction.Inherit inherit) {

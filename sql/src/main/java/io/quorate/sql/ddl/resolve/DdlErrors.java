@@ -40,4 +40,12 @@ public final class DdlErrors {
                         ErrorCode.FEATURE_NOT_SUPPORTED, feature + " needs cluster version 3")
                 .withHint("Finish upgrading all nodes first.");
     }
+
+    /// DETACH CONCURRENTLY detaches in its first step, so nothing is ever left to FINALIZE.
+    public static QuorateException noPendingDetach(String partition) {
+        return new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "cannot complete detaching partition \"" + partition + "\"")
+                .withDetail("There's no pending concurrent detach.");
+    }
 }

@@ -192,6 +192,9 @@ public final class PartitionChanges {
                             + parent.name()
                             + "\"");
         }
+        if (detach.mode() == AlterAction.DetachPartition.Mode.FINALIZE) {
+            throw DdlErrors.noPendingDetach(part.name());
+        }
         refuseReferred(part, session);
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(part.table()));

@@ -218,6 +218,9 @@ final class TreeWriter implements TableWriter {
                             "the partition key of a row changed while the statement ran")
                     .withHint("Do not change the time zone or date style inside the statement.");
         }
+        if (members.onDemand().contains(member.number())) {
+            frame.context().memberLocks().lock(members, member.number());
+        }
         return table;
     }
 

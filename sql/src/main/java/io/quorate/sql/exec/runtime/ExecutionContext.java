@@ -29,7 +29,8 @@ public record ExecutionContext(
         Workspace workspace,
         @Nullable DeferredChecks deferred,
         @Nullable Meter meter,
-        @Nullable Stages stages) {
+        @Nullable Stages stages,
+        MemberLocks memberLocks) {
     /// Of a part of a plan, where there is no session.
     ///
     /// @param transaction sees what the session's sees
@@ -45,7 +46,8 @@ public record ExecutionContext(
                 workspace,
                 null,
                 null,
-                null);
+                null,
+                MemberLocks.NONE);
     }
 
     /// Of a run that is not measured, and all done here.
@@ -66,7 +68,8 @@ public record ExecutionContext(
                 workspace,
                 deferred,
                 null,
-                null);
+                null,
+                MemberLocks.NONE);
     }
 
     public ExecutionContext withoutDeferral() {
@@ -79,7 +82,8 @@ public record ExecutionContext(
                 workspace,
                 null,
                 meter,
-                stages);
+                stages,
+                memberLocks);
     }
 
     ExecutionContext withTransaction(Transaction other) {
@@ -92,6 +96,7 @@ public record ExecutionContext(
                 workspace,
                 deferred,
                 meter,
-                stages);
+                stages,
+                memberLocks);
     }
 }

@@ -111,7 +111,7 @@ public final class PartitionFilter {
     }
 
     /// A column narrows the slots if all before it have one value.
-    private static BitSet ordered(Term term, PartitionMap map, KnownValues known) {
+    static BitSet ordered(Term term, PartitionMap map, KnownValues known) {
         BitSet slots = map.allSlots();
         List<Object> prefix = new ArrayList<>();
         for (int column = 0; column == prefix.size() && column < map.types().size(); column++) {

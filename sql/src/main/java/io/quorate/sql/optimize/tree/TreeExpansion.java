@@ -53,20 +53,35 @@ public final class TreeExpansion {
         return expand(query, List.of());
     }
 
+    /// The members that a change may write to.
+    ///
+    /// @param expected those of them that it reads, or is known to write to
+    public record Targets(BitSet possible, BitSet expected) {}
+
     /// The members that the scans of a tree have been replaced with so far.
-    public BitSet membersRead(TableTree tree) {
-        return (BitSet) membersRead.getOrDefault(tree, new BitSet()).clone();
+    public Targets membersRead(TableTree tree) {
+        BitSet read = (BitSet) membersRead.getOrDefault(tree, new BitSet()).clone();
+        return new Targets(read, read);
     }
 
-    /// All members, for a statement that may write to any of them or look into it.
-    public BitSet allOf(TableTree tree) {
-        return use(tree, Choice.all(tree));
+    /// All members, for a statement that may look into any of them.
+    public Targets allOf(TableTree tree) {
+        BitSet all = use(tree, Choice.all(tree));
+        return new Targets(all, all);
+    }
+
+    /// For a change whose rows tell where they go.
+    public Targets anyOf(TableTree tree) {
+        Targets all = allOf(tree);
+        return tree.isPartitioned() && tree.members().size() > 1
+                ? new Targets(all.possible(), membersRead(tree).expected())
+                : all;
     }
 
     /// The members that the rows of an INSERT may go to.
-    public BitSet membersTaking(TableTree tree, Rel rows) {
+    public Targets membersTaking(TableTree tree, Rel rows) {
         if (!(rows instanceof Rel.Values values)) {
-            return allOf(tree);
+            return anyOf(tree);
         }
         List<List<Expr>> keys =
                 values.rows().stream()
@@ -76,14 +91,16 @@ public final class TreeExpansion {
                                         .toList())
                         .toList();
         if (!keys.stream().flatMap(List::stream).allMatch(KnownValues::isKnowable)) {
-            return allOf(tree);
+            return anyOf(tree);
         }
         Function<KnownValues, Choice> routing = with -> route(tree, keys, with);
-        return use(
-                tree,
+        Choice routed =
                 keys.size() <= ROUTED_ROWS_MAX
                         ? choose(routing)
-                        : routing.apply(KnownValues.constants()));
+                        : routing.apply(KnownValues.constants());
+        return routed.branches().isEmpty()
+                ? new Targets(routed.members(), routed.members())
+                : anyOf(tree);
     }
 
     /// A member keeps its bound while it is written to, so no branch matters unless a row finds none.

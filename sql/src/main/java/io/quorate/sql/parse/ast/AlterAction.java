@@ -97,7 +97,13 @@ public sealed interface AlterAction extends Node {
     record AttachPartition(QualifiedName table, TableStatement.PartitionBound bound, int position)
             implements AlterAction {}
 
-    record DetachPartition(QualifiedName table, int position) implements AlterAction {}
+    record DetachPartition(QualifiedName table, Mode mode, int position) implements AlterAction {
+        public enum Mode {
+            PLAIN,
+            CONCURRENTLY,
+            FINALIZE
+        }
+    }
 
     record Inherit(QualifiedName parent, int position) implements AlterAction {}
 

@@ -25,6 +25,7 @@ import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// COPY FROM STDIN.
@@ -42,7 +43,9 @@ final class CopyIn implements CopyInSink {
     /// The current row, as the parameters of `context`.
     private final @Nullable Object[] values;
 
-    private final ExecutionContext context;
+    private final Supplier<Admitted> readmission;
+    private StatementContext statement;
+    private ExecutionContext context;
 
     /// Null if the rows go into the transaction.
     private final @Nullable TableLoad load;
@@ -68,8 +71,11 @@ final class CopyIn implements CopyInSink {
         }
     }
 
+    record Admitted(StatementContext statement, CompiledPlan plan) {}
+
     /// @param plan inserts one row, whose values are its parameters
     /// @param filter returns a row for one that is wanted; null without WHERE
+    /// @param readmission plans the insert again, after a partition has changed
     CopyIn(
             SessionScope session,
             StatementContext statement,
@@ -77,8 +83,11 @@ final class CopyIn implements CopyInSink {
             CopyOptions options,
             CompiledPlan plan,
             @Nullable CompiledPlan filter,
+            Supplier<Admitted> readmission,
             Runnable onEnd) {
         this.session = session;
+        this.statement = statement;
+        this.readmission = readmission;
         this.options = options;
         this.filter = filter;
         this.onEnd = onEnd;
@@ -176,7 +185,7 @@ final class CopyIn implements CopyInSink {
                 return;
             }
             if (load == null) {
-                if (!insert.row(context)) {
+                if (!insertRow()) {
                     return;
                 }
             } else {
@@ -198,6 +207,25 @@ final class CopyIn implements CopyInSink {
             // Any row of the batch may be the cause.
             throw error.withContext(
                     "COPY " + table.name() + ", up to line " + decoder.lineNumber());
+        }
+    }
+
+    /// The earlier rows cannot be read again, so the COPY goes on under a new plan where another statement would restart.
+    private boolean insertRow() {
+        while (true) {
+            try {
+                return insert.row(context);
+            } catch (QuorateException error) {
+                if (!statement.isOutdated()) {
+                    throw error;
+                }
+            }
+            context.transaction().endStatement();
+            insert.endBatch(context);
+            Admitted again = readmission.get();
+            statement = again.statement();
+            context = statement.execution(values);
+            insert.continueWith(again.plan());
         }
     }
 

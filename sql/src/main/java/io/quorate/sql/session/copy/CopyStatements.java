@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.exec.CompiledPlan;
@@ -89,6 +90,13 @@ public final class CopyStatements {
                 options,
                 insert.planFor(schema),
                 filter,
+                () -> {
+                    StatementContext again = runner.readmitChild(parent, insert);
+                    if (targetOf(source, again.schema()).table().oid() != target.table().oid()) {
+                        throw SchemaPin.schemaChanged();
+                    }
+                    return new CopyIn.Admitted(again, insert.planFor(again.schema()));
+                },
                 standsAlone ? runner::commit : () -> {});
     }
 

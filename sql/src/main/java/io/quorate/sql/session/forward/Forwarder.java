@@ -370,17 +370,20 @@ public final class Forwarder implements TransactionListener {
                 handle == null ? null : statements.planner().validPlanOf(handle, schema);
         if (handle == null
                 || plan == null
-                || handle.parameters().size() != upcoming.values().size()
-                || !isWanted.test(plan.physical())) {
+                || handle.parameters().size() != upcoming.values().size()) {
             return null;
         }
         @Nullable Object[] values =
-                ParameterValues.decode(
-                        handle.parameters(),
-                        upcoming.values(),
-                        upcoming.binary(),
-                        session.format());
-        return batch.check(new Invocation(handle, values, upcoming.rowsMax()), plan);
+                handle.parameters().isEmpty()
+                        ? handle.literals()
+                        : ParameterValues.decode(
+                                handle.parameters(),
+                                upcoming.values(),
+                                upcoming.binary(),
+                                session.format());
+        Invocation invocation = new Invocation(handle, values, upcoming.rowsMax());
+        CompiledPlan pruned = statements.planner().pruned(plan, handle, invocation.values());
+        return isWanted.test(pruned.physical()) ? batch.check(invocation, pruned) : null;
     }
 
     /// Returns the first result, and keeps the others for their statements.

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.locking;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.lock.SessionLocks;
@@ -13,10 +14,12 @@ import io.quorate.sql.plan.TableKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The table locks of a statement with a plan, in PostgreSQL's modes. Those for foreign keys are taken up front, for
-/// every check or action that the statement could cause.
+/// every check or action that the statement could cause. A partition that rows may be routed to is locked with its first.
 public final class PlanLocks {
     private final SessionLocks locks;
     private final List<TableDescriptor> written = new ArrayList<>(2);
@@ -29,7 +32,15 @@ public final class PlanLocks {
     private final boolean mayWait;
     private boolean isRefused;
 
-    private PlanLocks(SessionLocks locks, boolean mayWait) {
+    /// The one on-demand member to lock; null for the locks that are taken up front.
+    private final @Nullable Routed routed;
+
+    private boolean leavesMembers;
+
+    private record Routed(PlanNode.Members members, int number) {}
+
+    private PlanLocks(SessionLocks locks, boolean mayWait, @Nullable Routed routed) {
+        this.routed = routed;
         this.locks = locks;
         this.mayWait = mayWait;
     }
@@ -37,15 +48,22 @@ public final class PlanLocks {
     /// Takes them, before the statement's snapshot. False if it may have waited, so that the plan may be outdated.
     public static boolean take(PhysicalPlan plan, SessionLocks locks) {
         long waits = locks.waits();
-        new PlanLocks(locks, true).takeAll(plan);
+        new PlanLocks(locks, true, null).takeAll(plan);
         return locks.waits() == waits;
     }
 
-    /// Takes them unless that means waiting for another session. After false the caller releases those that were taken.
+    /// Takes those that a running statement needs for one of its on-demand members.
+    public static void take(
+            PhysicalPlan plan, PlanNode.Members members, int number, SessionLocks locks) {
+        new PlanLocks(locks, true, new Routed(members, number)).changes(plan.root());
+    }
+
+    /// Takes them unless that means waiting for another session, or only the run can tell which. After false the caller
+    /// releases those that were taken.
     public static boolean tryTake(PhysicalPlan plan, SessionLocks locks) {
-        PlanLocks taking = new PlanLocks(locks, false);
+        PlanLocks taking = new PlanLocks(locks, false, null);
         taking.takeAll(plan);
-        return !taking.isRefused;
+        return !taking.isRefused && !taking.leavesMembers;
     }
 
     private void takeAll(PhysicalPlan plan) {
@@ -85,15 +103,16 @@ public final class PlanLocks {
             case MergeAction.Insert _ -> inserts(table);
             case MergeAction.Update update -> updates(table, update.positions());
             case MergeAction.Delete _ -> deletes(table);
-            case MergeAction.Nothing _ -> table.stored().forEach(this::writes);
+            case MergeAction.Nothing _ -> {
+                writes(table);
+                membersOf(table).values().forEach(this::writes);
+            }
         }
     }
 
     private void inserts(ChangedTable table) {
         writes(table);
-        if (table.members() != null) {
-            table.stored().forEach(this::inserts);
-        }
+        membersOf(table).values().forEach(this::inserts);
         for (TableKeys.Reference reference : table.keys().references()) {
             refers(reference);
         }
@@ -104,7 +123,7 @@ public final class PlanLocks {
         PlanNode.Members members = table.members();
         if (members != null) {
             boolean moves = members.tree().movesRowsBy(assigned);
-            members.tables()
+            membersOf(table)
                     .forEach((number, member) -> {
                         updates(
                                 member,
@@ -131,6 +150,28 @@ public final class PlanLocks {
         }
     }
 
+    /// Those to lock now, by number.
+    @SuppressWarnings("ReferenceEquality") // Each change of a statement has its own.
+    private Map<Integer, ChangedTable> membersOf(ChangedTable table) {
+        PlanNode.Members members = table.members();
+        if (members == null) {
+            return Map.of();
+        }
+        if (routed != null && routed.members() == members) {
+            return Map.of(
+                    routed.number(),
+                    Check.present(
+                            members.tables().get(routed.number()), "the plan has the member"));
+        }
+        if (members.onDemand().isEmpty()) {
+            return members.tables();
+        }
+        leavesMembers = true;
+        Map<Integer, ChangedTable> expected = new TreeMap<>(members.tables());
+        expected.keySet().removeAll(members.onDemand());
+        return expected;
+    }
+
     private void refers(TableKeys.Reference reference) {
         if (reference.partitions() == null) {
             lock(reference.referenced().table(), TableLockMode.ROW_SHARE);
@@ -141,9 +182,7 @@ public final class PlanLocks {
 
     private void deletes(ChangedTable table) {
         writes(table);
-        if (table.members() != null) {
-            table.stored().forEach(this::deletes);
-        }
+        membersOf(table).values().forEach(this::deletes);
         for (TableKeys.Dependent dependent : table.keys().dependents()) {
             follow(dependent, dependent.key().onDelete(), true);
         }

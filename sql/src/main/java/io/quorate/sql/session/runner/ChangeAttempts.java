@@ -15,6 +15,7 @@ import io.quorate.sql.session.runner.Admission.Admitted;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InsertChecks;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +101,15 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                                 }
                                 affectedRows = execution.affectedRows();
                                 memberRows = execution.memberRows();
+                            } catch (QuorateException error) {
+                                // PostgreSQL meets a duplicate before it looks at the next row, or
+                                // at a foreign key.
+                                if (error.sqlState().startsWith("23")
+                                        && error.code() != ErrorCode.UNIQUE_VIOLATION
+                                        && context.transaction() instanceof InsertChecks inserts) {
+                                    inserts.checkInserts();
+                                }
+                                throw error;
                             }
                             context.transaction().endStatement();
                         });

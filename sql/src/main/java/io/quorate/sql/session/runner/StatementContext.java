@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.MemberLocks;
 import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.function.CallContext;
@@ -32,6 +33,9 @@ public final class StatementContext implements AutoCloseable {
 
     /// Null unless it was admitted with one.
     private @Nullable CompiledPlan plan;
+
+    /// Null until a plan that writes is run.
+    private @Nullable RoutedLocks routedLocks;
 
     private boolean hidesNestedWrites;
     private boolean firesTriggers = true;
@@ -90,7 +94,21 @@ public final class StatementContext implements AutoCloseable {
                 workspace(),
                 deferred,
                 meter,
-                stages);
+                stages,
+                memberLocks());
+    }
+
+    private MemberLocks memberLocks() {
+        if (routedLocks == null && plan != null && plan.physical().writes()) {
+            routedLocks =
+                    new RoutedLocks(functions.session().transactions(), schema, plan.physical());
+        }
+        return routedLocks == null ? MemberLocks.NONE : routedLocks;
+    }
+
+    /// Whether its plan has failed on a partition that changed after its admission, before it wrote a row there.
+    public boolean isOutdated() {
+        return routedLocks != null && routedLocks.isOutdated();
     }
 
     /// What its functions see of the session.

@@ -276,6 +276,11 @@ public final class StatementRunner {
         return contextOf(admit(statement, loadsAlone ? ownTransaction : inSession, true), parent);
     }
 
+    /// Admits such a statement again, to go on with its next row under a new plan.
+    public StatementContext readmitChild(StatementContext parent, RowStatement statement) {
+        return contextOf(admit(statement, inSession, false), parent);
+    }
+
     /// Admits work that reads tables without a plan. It takes no table locks.
     public StatementContext admitReader(
             StatementContext parent, Function<Schema, List<TableDescriptor>> tables) {

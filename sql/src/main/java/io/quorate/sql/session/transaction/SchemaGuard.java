@@ -1,6 +1,7 @@
 package io.quorate.sql.session.transaction;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
@@ -107,7 +108,11 @@ public final class SchemaGuard {
     /// True if the plan may write its tables now. The caller holds its table locks, so a block that is
     /// still there belongs to a change that has ended, and is lifted.
     public boolean awaitWritable(PhysicalPlan plan) {
-        for (TableDescriptor planned : lockedBy(plan)) {
+        return awaitWritable(lockedBy(plan));
+    }
+
+    private boolean awaitWritable(List<TableDescriptor> locked) {
+        for (TableDescriptor planned : locked) {
             TableDescriptor table = schemas.catalog().table(planned.oid());
             if (table != null && table.writesBlocked() && !hasChanged(table)) {
                 publisher.unblock(Map.of(table.oid(), table.blockedIn()));
@@ -142,6 +147,25 @@ public final class SchemaGuard {
             return false;
         }
         noteReads(bound, plan.access().scanned());
+        noteReads(bound, written);
+        return pinAll(written);
+    }
+
+    /// Pins a partition that a running statement has just locked, with the tables that its foreign keys reach. False if the
+    /// statement needs a new plan for them.
+    public boolean admitRouted(Schema bound, List<TableDescriptor> reached) {
+        List<TableDescriptor> locked = lockedAmong(reached);
+        while (!awaitWritable(locked)) {
+            Cancellation.check();
+        }
+        locked.forEach(temporary::wrote);
+        List<TableDescriptor> written = shared(bound, locked);
+        // An index build has not waited for this writer, so an older version will not do. A
+        // transaction that keeps its
+        // snapshot has no other.
+        if (fixed == null && !areIn(schemas.catalog(), written)) {
+            return false;
+        }
         noteReads(bound, written);
         return pinAll(written);
     }
@@ -187,7 +211,10 @@ public final class SchemaGuard {
     /// The tables that a statement writes or checks foreign keys in. Its plan also names those that only
     /// another kind of statement could reach, and it has no lock on these.
     private List<TableDescriptor> lockedBy(PhysicalPlan plan) {
-        List<TableDescriptor> reached = plan.changedTables();
+        return lockedAmong(plan.changedTables());
+    }
+
+    private List<TableDescriptor> lockedAmong(List<TableDescriptor> reached) {
         if (reached.size() <= 1) {
             return reached;
         }

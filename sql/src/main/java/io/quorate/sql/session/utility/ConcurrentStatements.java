@@ -5,11 +5,15 @@ import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
@@ -21,7 +25,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The statements that run as several transactions: those on indexes with CONCURRENTLY, and ADMIN UPGRADE PARTITIONS.
+/// The statements that run as several transactions: those with CONCURRENTLY, and ADMIN UPGRADE PARTITIONS.
 /// Where that is impossible they run as one, the former with a warning.
 final class ConcurrentStatements {
     private final SessionScope session;
@@ -63,6 +67,15 @@ final class ConcurrentStatements {
             case ObjectStatement.Drop drop when drop.concurrently() && standsAlone() -> drop(drop);
             case UtilityStatement.Rebuild rebuild when rebuild.concurrently() && standsAlone() ->
                     rebuild(rebuild);
+            case TableStatement.AlterTable alter
+                    when alter.actions().size() == 1
+                            && alter.actions().getFirst()
+                                    instanceof AlterAction.DetachPartition detach
+                            && detach.mode() == AlterAction.DetachPartition.Mode.CONCURRENTLY
+                            && standsAlone() -> {
+                detach(alter, detach);
+                yield "ALTER TABLE";
+            }
             case UtilityStatement.UpgradePartitions _
                     when !transactions.isInBlock() && transactions.isFresh() -> {
                 for (TableDescriptor table :
@@ -76,6 +89,32 @@ final class ConcurrentStatements {
             }
             default -> null;
         };
+    }
+
+    /// Detaches at once, and then waits for the partition's older writers without holding anybody up.
+    private void detach(TableStatement.AlterTable statement, AlterAction.DetachPartition detach) {
+        List<TableDescriptor> detached =
+                change.commitStep(() -> {
+                    CrossDatabaseNames.refuseIn(statement, transactions.schema());
+                    session.authorize(statement, transactions.schema(), session.searchPath());
+                    return ddl.detachConcurrently(statement, detach, change);
+                });
+        for (TableDescriptor table : detached) {
+            transactions
+                    .locks()
+                    .awaitHolders(LockTag.relation(table.oid()), TableLockMode.EXCLUSIVE);
+        }
+        // A transaction with an older snapshot must not begin to write there.
+        change.commitStep(() -> {
+            for (TableDescriptor table : detached) {
+                TableDescriptor now = change.changes().known().table(table.oid());
+                if (now != null && now.compatibleSince() < table.version()) {
+                    change.changes().lockAgainstChanges(now);
+                    change.changes().put(now.withoutOlderWriters());
+                }
+            }
+            return detached;
+        });
     }
 
     /// Builds the index of a partitioned table on one partition after the other. After an error it is dropped, unless that

@@ -147,6 +147,27 @@ final class Scenario implements AutoCloseable {
             world.run(env, () -> sql.copyIn(statement, data));
         }
 
+        /// Completes with an empty text, or the SQLSTATE of an error.
+        Promise<String> startCopy(String statement, String data) {
+            Promise<String> result = new Promise<>();
+            env.tasks()
+                    .start(
+                            "copy",
+                            () -> {
+                                try {
+                                    sql.copyIn(statement, data);
+                                    result.complete("");
+                                } catch (QuorateException error) {
+                                    result.complete("ERROR " + error.code().sqlState());
+                                }
+                            });
+            return result;
+        }
+
+        void pipeline(List<String> statements) {
+            world.call(env, () -> sql.pipeline(statements));
+        }
+
         Promise<String> start(String script) {
             Promise<String> result = new Promise<>();
             env.tasks().start("script", () -> result.complete(execute(script)));

@@ -1,0 +1,118 @@
+package io.quorate.sql.ddl.hierarchy;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.bind.DefinitionBinder;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Inheritance;
+import io.quorate.sql.catalog.Partitioning.Bound;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.optimize.range.CheckedPartitions;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.partition.PartitionMap;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Relates partition bounds to CHECK constraints: whether those of a table prove a bound, and which would.
+final class BoundChecks {
+    private BoundChecks() {}
+
+    /// Whether the constraints of a table show that its rows fit a partition, at every level up to the root.
+    ///
+    /// @param table the partition, or one below it
+    static boolean proveInside(
+            TableDescriptor table, TableDescriptor partition, DdlSession session) {
+        Schema schema = session.changes().known();
+        List<TableDescriptor> lineage = Hierarchy.lineage(partition, schema);
+        for (int level = 1; level < lineage.size(); level++) {
+            TableDescriptor parent = lineage.get(level);
+            Bound own = boundOf(lineage.get(level - 1));
+            List<Bound> bounds =
+                    own instanceof Bound.Default
+                            ? schema.childrenOf(parent).stream().map(BoundChecks::boundOf).toList()
+                            : List.of(own, new Bound.Default());
+            if (own instanceof Bound.Hash
+                    || possible(table, parent, bounds, session).stream()
+                            .anyMatch(number -> number != bounds.indexOf(own))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Whether the constraints of a table show that none of its rows fits a range or list bound of the parent.
+    static boolean proveOutside(
+            TableDescriptor table, TableDescriptor parent, Bound bound, DdlSession session) {
+        return !possible(table, parent, List.of(bound, new Bound.Default()), session).get(0);
+    }
+
+    private static BitSet possible(
+            TableDescriptor table, TableDescriptor parent, List<Bound> bounds, DdlSession session) {
+        DefinitionBinder binder = session.definitions();
+        Inheritance.Key key =
+                Check.present(parent.inheritance().key(), "the parent of a partition has a key");
+        List<Expr> keys =
+                key.keys().stream().map(sql -> binder.bindPartitionKey(sql, table)).toList();
+        List<Expr> checks = new ArrayList<>();
+        for (Expr each : keys) {
+            if (each instanceof Expr.ColumnRef column
+                    && table.columns().get(column.slot()).notNull()) {
+                checks.add(new Expr.IsNull(each, true));
+            }
+        }
+        for (CheckDescriptor check : table.checks()) {
+            // Unbound text may have meant other values under other settings.
+            if (check.validated() && !UnboundText.isMarked(check.expressionSql())) {
+                checks.add(binder.bindCheck(check.expressionSql(), table));
+            }
+        }
+        return CheckedPartitions.of(
+                checks,
+                keys,
+                new PartitionMap(key.strategy(), keys.stream().map(Expr::type).toList(), bounds));
+    }
+
+    /// The constraint that keeps a partition within its range and list bounds once it is detached; null if it has no such
+    /// bounds, or its constraints already do that.
+    static @Nullable CheckDescriptor replacing(TableDescriptor partition, DdlSession session) {
+        Schema schema = session.changes().known();
+        List<TableDescriptor> lineage = Hierarchy.lineage(partition, schema);
+        List<String> conditions = new ArrayList<>();
+        for (int level = 1; level < lineage.size(); level++) {
+            Bound bound = boundOf(lineage.get(level - 1));
+            if (!(bound instanceof Bound.Hash)) {
+                conditions.addFirst(
+                        Hierarchy.boundsBelow(lineage.get(level), schema).conditionOf(bound));
+            }
+        }
+        conditions.removeIf("true"::equals);
+        if (conditions.isEmpty() || proveInside(partition, partition, session)) {
+            return null;
+        }
+        Expression condition = Parser.parseExpression(String.join(" AND ", conditions));
+        Set<String> columns = StoredExpressions.columns(condition);
+        return new CheckDescriptor(
+                session.changes().newId(),
+                new ObjectNames(schema)
+                        .chooseConstraint(
+                                partition.schema(),
+                                partition.name(),
+                                columns.size() == 1 ? columns.iterator().next() : "",
+                                "check"),
+                session.definitions().check(condition, partition));
+    }
+
+    private static Bound boundOf(TableDescriptor partition) {
+        return Check.present(partition.inheritance().bound(), "a partition has a bound");
+    }
+}

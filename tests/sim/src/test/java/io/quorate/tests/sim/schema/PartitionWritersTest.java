@@ -1,0 +1,84 @@
+package io.quorate.tests.sim.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.Promise;
+import io.quorate.tests.sim.schema.Scenario.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// COPY and forwarded statements lock only the partitions that take their rows. Other statements are in the
+/// interleavings of `partitions.txt`.
+final class PartitionWritersTest {
+    private static final String PLACES =
+            "SELECT tableoid::regclass::text, count(*) FROM event GROUP BY 1 ORDER BY 1";
+
+    private final Scenario scenario = new Scenario();
+    private final Connection writer = scenario.connect(2);
+    private final Connection admin = scenario.connect(1);
+
+    PartitionWritersTest() {
+        admin.run(
+                "CREATE TABLE event (id int, month int, PRIMARY KEY (id, month)) PARTITION BY LIST (month); "
+                        + "CREATE TABLE event_1 PARTITION OF event FOR VALUES IN (1); "
+                        + "CREATE TABLE event_2 PARTITION OF event FOR VALUES IN (2); "
+                        + "CREATE TABLE event_rest PARTITION OF event DEFAULT; INSERT INTO event VALUES (0, 2)");
+    }
+
+    @AfterEach
+    void close() {
+        scenario.close();
+    }
+
+    @Test
+    void copyLocksPartitionsAsItReachesThemAndGoesOnAfterTheyChange() {
+        writer.run("BEGIN");
+        writer.copy("COPY event FROM STDIN", "1\t1\n");
+        assertThat(
+                        scenario.promptly(
+                                admin.start(
+                                        "BEGIN; TRUNCATE event_2; CREATE TABLE event_3 PARTITION OF event FOR VALUES IN (3)")))
+                .isEmpty();
+        Promise<String> copy =
+                writer.startCopy("COPY event FROM STDIN", "2\t1\n2\t3\n2\t2\n3\t1\n2\t4\n");
+        scenario.world.runFor(Duration.ofMillis(500));
+        assertThat(copy.peek()).isNull();
+        admin.run("COMMIT");
+        assertThat(scenario.promptly(copy)).isEmpty();
+        writer.run("COMMIT");
+        assertThat(admin.query(PLACES)).isEqualTo("event_1|3 event_2|1 event_3|1 event_rest|1");
+
+        admin.run("BEGIN; TRUNCATE event_2");
+        copy = writer.startCopy("COPY event FROM STDIN", "4\t1\n4\t2\n4\t1\n");
+        scenario.world.runFor(Duration.ofMillis(500));
+        admin.run("COMMIT");
+        assertThat(scenario.promptly(copy)).isEqualTo("ERROR 23505");
+        assertThat(admin.query(PLACES)).isEqualTo("event_1|3 event_3|1 event_rest|1");
+    }
+
+    @Test
+    void forwardedStatementsLockThePartitionsThatTheyWriteAndNoOthers() {
+        scenario.moveLeaderTo(1);
+        for (int round = 1; round <= 4; round++) {
+            writer.run("BEGIN");
+            int first = 10 * round;
+            List<String> inserts =
+                    IntStream.range(first, first + 5)
+                            .mapToObj(id -> "INSERT INTO event VALUES (" + id + ", 1)")
+                            .toList();
+            writer.pipeline(inserts);
+            writer.run("INSERT INTO event SELECT " + first + ", g FROM generate_series(4, 5) g");
+            assertThat(
+                            admin.query(
+                                    "SELECT relation::regclass::text FROM pg_locks WHERE mode = 'RowExclusiveLock' ORDER BY 1"))
+                    .isEqualTo("event event_1 event_rest");
+            writer.run("COMMIT");
+            scenario.world.runFor(Duration.ofSeconds(1));
+        }
+        assertThat(scenario.metric(2, "quorate_sql_forwarded_total")).isPositive();
+        assertThat(admin.query(PLACES)).isEqualTo("event_1|20 event_2|1 event_rest|8");
+    }
+}
