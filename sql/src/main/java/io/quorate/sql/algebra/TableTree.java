@@ -23,6 +23,8 @@ public final class TableTree {
     private final Node top;
     private final List<Member> members;
     private final List<Expr> keys;
+    private final boolean hasTriggers;
+    private final boolean rewritesUpdates;
     private final Map<ByteSlice, Member> byPrefix = new HashMap<>();
 
     public sealed interface Node {}
@@ -62,6 +64,8 @@ public final class TableTree {
         this.top = top;
         this.members = List.copyOf(members);
         this.keys = List.copyOf(keys);
+        hasTriggers = members.stream().anyMatch(member -> !member.table().triggers().isEmpty());
+        rewritesUpdates = members.stream().anyMatch(member -> member.table().rewritesUpdates());
         members.forEach(member -> byPrefix.put(member.prefix(), member));
     }
 
@@ -80,6 +84,11 @@ public final class TableTree {
 
     public List<Expr> keys() {
         return keys;
+    }
+
+    /// Whether a member has any.
+    public boolean hasTriggers() {
+        return hasTriggers;
     }
 
     public boolean isPartitioned() {
@@ -120,6 +129,9 @@ public final class TableTree {
 
     /// Whether new values in these columns of the root may move a row to another partition.
     public boolean movesRowsBy(int[] positions) {
+        if (rewritesUpdates && positions.length > 0) {
+            return isPartitioned();
+        }
         return keys.stream()
                 .map(Exprs::slots)
                 .anyMatch(read -> Arrays.stream(positions).anyMatch(read::get));

@@ -44,6 +44,7 @@ final class Mentions {
         } else if (descriptor instanceof ViewDescriptor view) {
             view.columns().forEach(column -> found.add(column.type()));
             found.add(view.query());
+            view.triggers().forEach(found::add);
         } else if (descriptor instanceof SequenceDescriptor sequence) {
             found.add(sequence.ownerTable());
         } else if (descriptor instanceof RoutineDescriptor routine) {
@@ -71,8 +72,7 @@ final class Mentions {
         }
         table.checks().forEach(check -> add(check.expressionSql()));
         for (TriggerDescriptor trigger : table.triggers()) {
-            add(trigger.functionOid());
-            add(trigger.expressionSql());
+            add(trigger);
             // It may depend on columns.
             add(table.oid());
         }
@@ -85,6 +85,12 @@ final class Mentions {
         if (table.query() != null) {
             add(table.query().definition());
         }
+    }
+
+    private void add(TriggerDescriptor trigger) {
+        add(trigger.functionOid());
+        add(trigger.expressionSql());
+        add(trigger.referencedTable());
     }
 
     private void add(StoredQuery query) {

@@ -124,6 +124,8 @@ public record SchemaIndex(
             table.rowSecurity().policies().forEach(policy -> oids.add(policy.oid()));
             table.foreignKeys().forEach(key -> oids.add(key.oid()));
             TablePart.of(table).forEach(part -> oids.add(part.oid()));
+        } else if (descriptor instanceof ViewDescriptor view) {
+            view.triggers().forEach(trigger -> oids.add(trigger.oid()));
         } else if (descriptor instanceof TypeDescriptor type) {
             oids.add(type.arrayOid());
             switch (type) {

@@ -384,7 +384,7 @@ public record SchemaObjects(
         }
         if (target.classOid() == CommentTarget.TRIGGER
                 || target.classOid() == CommentTarget.POLICY) {
-            return ownersOf(oid).stream().anyMatch(TableDescriptor.class::isInstance);
+            return ownersOf(oid).stream().anyMatch(Relation.class::isInstance);
         }
         TableDescriptor table = tables.get(oid);
         if (target.subId() > 0) {

@@ -223,6 +223,19 @@ public record TableDescriptor(
                 .orElse(null);
     }
 
+    /// Whether it [stands for a view][ViewDescriptor#asTable] whose triggers carry out changes. No stored table does.
+    public boolean hasInsteadTriggers() {
+        return !triggers.isEmpty()
+                && triggers.stream()
+                        .anyMatch(each -> each.timing() == TriggerDescriptor.Timing.INSTEAD_OF);
+    }
+
+    /// See [TriggerDescriptor#rewritesUpdates].
+    public boolean rewritesUpdates() {
+        return !triggers.isEmpty()
+                && triggers.stream().anyMatch(TriggerDescriptor::rewritesUpdates);
+    }
+
     /// With `trigger` in place of the one that has its oid, if any.
     public TableDescriptor withTrigger(TriggerDescriptor trigger) {
         List<TriggerDescriptor> all = new ArrayList<>(withoutTrigger(trigger.oid()).triggers);

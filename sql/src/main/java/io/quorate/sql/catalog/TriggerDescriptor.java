@@ -3,26 +3,45 @@ package io.quorate.sql.catalog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A trigger of a table.
+/// A trigger of a table or view.
 ///
 /// @param events in their order
 /// @param columnIds of `UPDATE OF`; empty for any update
 /// @param expressionSql of WHEN, as bound SQL over the rows `old` and `new`; null for none
+/// @param oldTable and `newTable`: the names that REFERENCING gives to the transition tables; null for none
+/// @param constraint null unless it is a constraint trigger
+/// @param origin the oid of the partitioned table's trigger that it is a clone of; 0 if it is the table's own
 public record TriggerDescriptor(
         long oid,
         String name,
         long functionOid,
-        boolean isBefore,
+        Timing timing,
         boolean isForEachRow,
         List<Event> events,
         List<Integer> columnIds,
         @Nullable String expressionSql,
         List<String> arguments,
-        State state) {
+        State state,
+        @Nullable String oldTable,
+        @Nullable String newTable,
+        @Nullable Constraint constraint,
+        long origin) {
+
     public TriggerDescriptor {
         events = List.copyOf(events);
         columnIds = List.copyOf(columnIds);
         arguments = List.copyOf(arguments);
+    }
+
+    /// The order is that of the stored numbers.
+    public enum Timing {
+        AFTER,
+        BEFORE,
+        INSTEAD_OF;
+
+        public String sql() {
+            return name().replace('_', ' ');
+        }
     }
 
     /// The order is that of the stored numbers, and of the bits in `pg_trigger.tgtype`.
@@ -35,19 +54,48 @@ public record TriggerDescriptor(
 
     /// The order is that of the stored numbers.
     public enum State {
+        /// It fires unless `session_replication_role` is `replica`.
         ENABLED,
         DISABLED,
-        /// It fires only where `session_replication_role` is `replica`, which it never is.
+        /// It fires only if `session_replication_role` is `replica`.
         REPLICA,
         ALWAYS
     }
 
-    public boolean firesOn(Event event) {
-        return (state == State.ENABLED || state == State.ALWAYS) && events.contains(event);
+    /// The constraint has the name and the oid of its trigger.
+    ///
+    /// @param referencedTable of FROM; 0 for none
+    public record Constraint(Deferral deferral, long referencedTable) {}
+
+    public boolean firesOn(Event event, boolean isReplica) {
+        return (state == State.ALWAYS || state == (isReplica ? State.REPLICA : State.ENABLED))
+                && events.contains(event);
     }
 
-    public String timing() {
-        return isBefore ? "BEFORE" : "AFTER";
+    public boolean isBefore() {
+        return timing == Timing.BEFORE;
+    }
+
+    /// Whether it can set columns of an updated row that the statement leaves alone.
+    public boolean rewritesUpdates() {
+        return isBefore() && isForEachRow && events.contains(Event.UPDATE);
+    }
+
+    public boolean hasTransitionTables() {
+        return oldTable != null || newTable != null;
+    }
+
+    public boolean isClone() {
+        return origin != 0;
+    }
+
+    public Deferral deferral() {
+        return constraint == null ? Deferral.NOT_DEFERRABLE : constraint.deferral();
+    }
+
+    /// The table of a constraint trigger's FROM; 0 for none.
+    public long referencedTable() {
+        return constraint == null ? 0 : constraint.referencedTable();
     }
 
     public String level() {
@@ -55,30 +103,30 @@ public record TriggerDescriptor(
     }
 
     public TriggerDescriptor withName(String newName) {
-        return new TriggerDescriptor(
-                oid,
-                newName,
-                functionOid,
-                isBefore,
-                isForEachRow,
-                events,
-                columnIds,
-                expressionSql,
-                arguments,
-                state);
+        return RecordCopy.of(this).set(TriggerDescriptor::name).to(newName).build();
     }
 
     public TriggerDescriptor withState(State newState) {
+        return RecordCopy.of(this).set(TriggerDescriptor::state).to(newState).build();
+    }
+
+    /// Its clone for a partition, whose columns have other ids.
+    public TriggerDescriptor cloned(
+            long newOid, List<Integer> newColumnIds, @Nullable String newCondition) {
         return new TriggerDescriptor(
-                oid,
+                newOid,
                 name,
                 functionOid,
-                isBefore,
+                timing,
                 isForEachRow,
                 events,
-                columnIds,
-                expressionSql,
+                newColumnIds,
+                newCondition,
                 arguments,
-                newState);
+                state,
+                oldTable,
+                newTable,
+                constraint,
+                oid);
     }
 }

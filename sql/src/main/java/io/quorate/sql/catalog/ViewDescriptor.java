@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 
 /// A view: a query that stands for a table where it is read.
@@ -9,6 +10,7 @@ import java.util.List;
 /// @param updatable whether rows can be changed through it
 /// @param isSecurityBarrier whether a reader's conditions apply only after the view's own
 /// @param isSecurityInvoker whether its query needs the reader's privileges instead of the owner's
+/// @param triggers by name, the order in which they fire
 public record ViewDescriptor(
         long oid,
         String schema,
@@ -18,7 +20,8 @@ public record ViewDescriptor(
         CheckOption checkOption,
         boolean updatable,
         boolean isSecurityBarrier,
-        boolean isSecurityInvoker)
+        boolean isSecurityInvoker,
+        List<TriggerDescriptor> triggers)
         implements Relation {
     /// Which new rows a change through the view may make.
     public enum CheckOption {
@@ -32,6 +35,31 @@ public record ViewDescriptor(
 
     public ViewDescriptor {
         columns = List.copyOf(columns);
+        triggers = List.copyOf(triggers);
+    }
+
+    /// One without triggers.
+    public ViewDescriptor(
+            long oid,
+            String schema,
+            String name,
+            List<ViewColumn> columns,
+            StoredQuery query,
+            CheckOption checkOption,
+            boolean updatable,
+            boolean isSecurityBarrier,
+            boolean isSecurityInvoker) {
+        this(
+                oid,
+                schema,
+                name,
+                columns,
+                query,
+                checkOption,
+                updatable,
+                isSecurityBarrier,
+                isSecurityInvoker,
+                List.of());
     }
 
     @Override
@@ -73,5 +101,38 @@ public record ViewDescriptor(
 
     public ViewDescriptor withQuery(StoredQuery newQuery) {
         return RecordCopy.of(this).set(ViewDescriptor::query).to(newQuery).build();
+    }
+
+    public ViewDescriptor withTriggers(List<TriggerDescriptor> newTriggers) {
+        return RecordCopy.of(this).set(ViewDescriptor::triggers).to(newTriggers).build();
+    }
+
+    public boolean hasInsteadTrigger(TriggerDescriptor.Event event) {
+        return triggers.stream()
+                .anyMatch(each ->
+                        each.timing() == TriggerDescriptor.Timing.INSTEAD_OF
+                                && each.events().contains(event));
+    }
+
+    /// A table with its oid, name, columns and triggers, and without storage. It stands for the view wherever triggers are
+    /// defined or fired.
+    public TableDescriptor asTable() {
+        List<ColumnDescriptor> all = new ArrayList<>();
+        for (ViewColumn column : columns) {
+            all.add(
+                    new ColumnDescriptor(
+                            all.size() + 1,
+                            column.name(),
+                            column.type(),
+                            false,
+                            null,
+                            ColumnDescriptor.Identity.NONE,
+                            null));
+        }
+        return new TableDraft(oid, schema, name)
+                .columns(all)
+                .primary(new IndexDescriptor(oid, 1, name, true, true, List.of(), null))
+                .triggers(triggers)
+                .build();
     }
 }

@@ -56,7 +56,8 @@ final class Views {
                         checkOption(statement),
                         false,
                         isOn(statement, "security_barrier"),
-                        isOn(statement, "security_invoker"));
+                        isOn(statement, "security_invoker"),
+                        before == null ? List.of() : before.triggers());
         changes.put(withUpdatable(view, session));
         // Once more as it will be read: it must not be inside itself.
         session.definitions().query(view.query());

@@ -29,6 +29,7 @@ public final class CompiledPlan {
     private final Contention contention = new Contention();
     private final Forwardability forwardability;
     private final GatewayRuns gatewayRuns;
+    private final PlanTriggers triggers;
     private final @Nullable PrunedPlans pruned;
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
@@ -48,6 +49,7 @@ public final class CompiledPlan {
         this.physical = physical;
         this.pruned = physical.pruning() == null ? null : new PrunedPlans(physical.pruning());
         this.forwardability = new Forwardability(physical);
+        this.triggers = PlanTriggers.of(physical);
         this.pointScan = PointQuery.scanOf(physical);
         this.gatewayRuns = new GatewayRuns(physical, pointScan != null);
         this.evaluators = PlanCompiler.compile(List.of(physical.root()));
@@ -91,6 +93,10 @@ public final class CompiledPlan {
     /// Whether a function that it calls may write.
     public boolean callsVolatileRoutine() {
         return evaluators.callsVolatileRoutine();
+    }
+
+    public PlanTriggers triggers() {
+        return triggers;
     }
 
     public Forwardability forwardability() {

@@ -35,7 +35,7 @@ public final class DeferredChecker {
                         .map(gone -> gone.dependent().rows())
                         .filter(searches::add)
                         .toList();
-        ConstraintChecker.checkStatement(
+        ConstraintChecker.checkQueued(
                 Operators.frame(context.withoutDeferral(), PlanCompiler.compile(plans), checks));
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.sql.exec.aggregate.StreamAggregateOperator;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.DeleteOperator;
 import io.quorate.sql.exec.dml.InsertOperator;
+import io.quorate.sql.exec.dml.InsteadOperator;
 import io.quorate.sql.exec.dml.LockRowsOperator;
 import io.quorate.sql.exec.dml.MergeOperator;
 import io.quorate.sql.exec.dml.NumberingOperator;
@@ -129,6 +130,12 @@ final class Operators implements OperatorFactory {
             case PlanNode.Recursive recursive -> new RecursiveOperator(recursive, frame);
             case PlanNode.LockRows lock ->
                     new LockRowsOperator(create(lock.input(), frame), lock, frame);
+            case PlanNode.Insert insert when InsteadOperator.serves(insert.table()) ->
+                    InsteadOperator.of(insert, frame);
+            case PlanNode.Update update when InsteadOperator.serves(update.table()) ->
+                    InsteadOperator.of(update, frame);
+            case PlanNode.Delete delete when InsteadOperator.serves(delete.table()) ->
+                    InsteadOperator.of(delete, frame);
             case PlanNode.Insert insert -> {
                 Operator input = rowsToInsert(insert, frame);
                 PlanNode.OnConflict conflict = insert.conflict();

@@ -53,6 +53,9 @@ public interface BodyRunner extends AutoCloseable {
     /// @param characters of the source text, by which its memory is counted
     <T> T cached(Object key, Class<T> type, int characters, Supplier<T> maker);
 
+    /// Lets the statements of this call read the transition tables of a trigger.
+    void showTransitionTables(TriggerCall call);
+
     /// Looks up no name yet.
     BodyStatement prepare(String text, Statement tree);
 

@@ -7,9 +7,23 @@ import org.jspecify.annotations.Nullable;
 /// One firing of a trigger.
 ///
 /// @param oldRow and `newRow`: values of the table's row type; null where the event has none
+/// @param oldTable and `newTable`: the transition tables; null where the statement keeps none
 public record TriggerCall(
         TableDescriptor table,
         TriggerDescriptor trigger,
         TriggerDescriptor.Event event,
         @Nullable Object oldRow,
-        @Nullable Object newRow) {}
+        @Nullable Object newRow,
+        @Nullable RowStore oldTable,
+        @Nullable RowStore newTable) {
+
+    /// One without transition tables.
+    public TriggerCall(
+            TableDescriptor table,
+            TriggerDescriptor trigger,
+            TriggerDescriptor.Event event,
+            @Nullable Object oldRow,
+            @Nullable Object newRow) {
+        this(table, trigger, event, oldRow, newRow, null, null);
+    }
+}

@@ -12,4 +12,10 @@ public interface TriggerHost {
 
     /// Calls the trigger's function, and returns its row or null.
     @Nullable Object fire(TriggerCall call);
+
+    /// Whether `session_replication_role` is `replica`.
+    boolean isReplica();
+
+    /// The innermost trigger that is running; null if none is.
+    @Nullable TriggerCall firing();
 }

@@ -120,13 +120,17 @@ final class Constraints {
         return attributes().deferral;
     }
 
-    private Deferral keyDeferral(boolean primary) {
+    Deferral triggerDeferral() {
+        return keyDeferral("TRIGGER");
+    }
+
+    private Deferral keyDeferral(String kind) {
         int position = tokens.position();
         Attributes attributes = attributes();
         if (attributes.notValid || attributes.noInherit) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
-                            (primary ? "PRIMARY KEY" : "UNIQUE")
+                            kind
                                     + " constraints cannot be marked "
                                     + (attributes.notValid ? "NOT VALID" : "NO INHERIT"))
                     .withPosition(position);
@@ -198,7 +202,7 @@ final class Constraints {
                     List.of(),
                     null,
                     index,
-                    keyDeferral(primary),
+                    keyDeferral(primary ? "PRIMARY KEY" : "UNIQUE"),
                     position);
         }
         boolean nullsNotDistinct = !primary && nullsNotDistinct();
@@ -236,7 +240,7 @@ final class Constraints {
                 storage,
                 tablespace,
                 null,
-                keyDeferral(primary),
+                keyDeferral(primary ? "PRIMARY KEY" : "UNIQUE"),
                 position);
     }
 

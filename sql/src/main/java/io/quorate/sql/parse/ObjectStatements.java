@@ -61,7 +61,7 @@ final class ObjectStatements {
         if (tokens.atAny("function", "procedure", "aggregate")) {
             return grammar.routines.create(false, position);
         }
-        if (tokens.at("trigger")) {
+        if (tokens.atAny("trigger", "constraint")) {
             return grammar.triggers.create(false, position);
         }
         if (tokens.at("policy")) {
@@ -90,7 +90,7 @@ final class ObjectStatements {
 
     /// What follows CREATE OR REPLACE.
     Statement createOrReplace(int position) {
-        if (tokens.at("trigger")) {
+        if (tokens.atAny("trigger", "constraint")) {
             return grammar.triggers.create(true, position);
         }
         if (tokens.at("view") || tokens.at("recursive", "view")) {
@@ -225,9 +225,7 @@ final class ObjectStatements {
             }
         }
         tokens.next();
-        return grammar.statements.unsupported(
-                word.is("constraint") ? "create constraint trigger" : "create " + word.text(),
-                position);
+        return grammar.statements.unsupported("create " + word.text(), position);
     }
 
     private CheckOption checkOption() {

@@ -21,14 +21,19 @@ final class TriggerStatements {
         tokens = grammar.tokens;
     }
 
-    /// From TRIGGER on.
+    /// From CONSTRAINT or TRIGGER on.
     Statement create(boolean orReplace, int position) {
+        boolean isConstraint = tokens.accept("constraint");
         tokens.expect("trigger");
         Name name = tokens.name();
-        if (tokens.at("instead")) {
-            return grammar.statements.unsupported("create trigger instead of", position);
+        String timing =
+                isConstraint
+                        ? tokens.expectAny("after")
+                        : tokens.expectAny("before", "after", "instead");
+        if (timing.equals("instead")) {
+            tokens.expect("of");
+            timing = "instead_of";
         }
-        boolean isBefore = tokens.expectAny("before", "after").equals("before");
         List<String> events = new ArrayList<>();
         List<Name> columns = new ArrayList<>();
         do {
@@ -46,11 +51,14 @@ final class TriggerStatements {
         } while (tokens.accept("or"));
         tokens.expect("on");
         QualifiedName table = grammar.names.qualified();
-        if (tokens.at("referencing")) {
-            return grammar.statements.unsupported("create trigger referencing", position);
-        }
-        boolean isForEachRow = false;
-        if (tokens.accept("for")) {
+        ObjectStatement.TriggerConstraint constraint = isConstraint ? constraint() : null;
+        List<ObjectStatement.Transition> transitions =
+                !isConstraint && tokens.accept("referencing") ? transitions() : List.of();
+        boolean isForEachRow = isConstraint;
+        if (isConstraint) {
+            tokens.expect("for", "each");
+            tokens.expect("row");
+        } else if (tokens.accept("for")) {
             tokens.accept("each");
             isForEachRow = tokens.expectAny("row", "statement").equals("row");
         }
@@ -65,15 +73,37 @@ final class TriggerStatements {
         return new ObjectStatement.CreateTrigger(
                 orReplace,
                 name,
-                isBefore,
+                timing,
                 events,
                 columns,
                 table,
+                constraint,
+                transitions,
                 isForEachRow,
                 when,
                 grammar.names.qualified(),
                 arguments(),
                 position);
+    }
+
+    private ObjectStatement.TriggerConstraint constraint() {
+        int position = tokens.position();
+        QualifiedName from = tokens.accept("from") ? grammar.names.qualified() : null;
+        return new ObjectStatement.TriggerConstraint(
+                from, grammar.constraints.triggerDeferral(), position);
+    }
+
+    private List<ObjectStatement.Transition> transitions() {
+        List<ObjectStatement.Transition> transitions = new ArrayList<>();
+        do {
+            int position = tokens.position();
+            boolean isNew = tokens.expectAny("old", "new").equals("new");
+            boolean isTable = tokens.expectAny("table", "row").equals("table");
+            tokens.accept("as");
+            transitions.add(
+                    new ObjectStatement.Transition(isNew, isTable, tokens.name(), position));
+        } while (tokens.atAny("old", "new"));
+        return transitions;
     }
 
     private List<String> arguments() {

@@ -102,6 +102,9 @@ public final class TableKeys {
 
     /// The tables that hold its rows.
     public List<TableDescriptor> tables() {
+        if (table.hasInsteadTriggers()) {
+            return List.of();
+        }
         return members == null ? List.of(table) : members.stream().map(TableKeys::table).toList();
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.sql.plpgsql;
 
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.nested.TriggerCall;
@@ -15,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// `LANGUAGE plpgsql`.
 public final class PlPgSql implements Language {
     /// A trigger function has plans of its own for each table, whose rows they read.
-    private record OnTable(TypedRoutine routine, long table) {}
+    private record OnTable(
+            TypedRoutine routine,
+            long table,
+            @Nullable String oldTable,
+            @Nullable String newTable) {}
 
     @Override
     public void validate(TypedRoutine routine, BodyRunner runner) {
@@ -39,8 +44,16 @@ public final class PlPgSql implements Language {
 
     /// Calls a trigger function, and returns its row or null.
     public static @Nullable Object fire(TypedRoutine routine, TriggerCall call, BodyRunner runner) {
+        TriggerDescriptor trigger = call.trigger();
+        if (trigger.hasTransitionTables()) {
+            runner.showTransitionTables(call);
+        }
         return runner.cached(
-                        new OnTable(routine, call.table().oid()),
+                        new OnTable(
+                                routine,
+                                call.table().oid(),
+                                trigger.oldTable(),
+                                trigger.newTable()),
                         PlFunction.class,
                         sourceOf(routine).length(),
                         () -> compile(routine, runner))

@@ -62,7 +62,7 @@ final class TriggerVariables {
         List<String> arguments = trigger.arguments();
         @Nullable Object[] values = {
             trigger.name(),
-            trigger.timing(),
+            trigger.timing().sql(),
             trigger.level(),
             call.event().name(),
             table.oid(),

@@ -269,7 +269,9 @@ final class DelegateRun {
         if (parts.session().schema().version() != request.schemaVersion()) {
             throw SchemaPin.schemaChanged();
         }
-        if (!parts.notices().take().isEmpty() || (leaf != null && leaf.bytes() > BYTES_MAX)) {
+        if (!parts.notices().take().isEmpty()
+                || !transactions.deferred().triggers().isEmpty()
+                || (leaf != null && leaf.bytes() > BYTES_MAX)) {
             throw GatewayOnly.error();
         }
     }

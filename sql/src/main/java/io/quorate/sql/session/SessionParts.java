@@ -80,6 +80,7 @@ final class SessionParts implements AutoCloseable {
                 login.role().settingsIn(0).forEach(settings::start);
                 login.role().settingsIn(login.database()).forEach(settings::start);
             }
+            startSettings.forEach(settings::authorize);
             startSettings.forEach(settings::start);
         } catch (RuntimeException refused) {
             release();

@@ -6,6 +6,7 @@ import io.quorate.sql.bind.query.Partitions;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.query.ViewTargets;
+import io.quorate.sql.bind.routine.TransitionTables;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.ColumnDescriptor;
@@ -24,6 +25,14 @@ final class Targets {
 
     /// A relation that can be written to.
     static Target of(Binding binding, QueryBinder queries, QualifiedName name, Target.Verb verb) {
+        if (TransitionTables.find(name, binding) != null) {
+            throw Errors.error(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "relation \""
+                            + name.last()
+                            + "\" cannot be the target of a modifying statement",
+                    0);
+        }
         Relation relation = new FromBinder(binding, queries).relation(name);
         return switch (relation) {
             case TableDescriptor table when table.query() == null ->

@@ -1,5 +1,6 @@
 package io.quorate.sql.bind.query;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
@@ -11,6 +12,7 @@ import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.bind.query.RowLocks.Lock;
+import io.quorate.sql.bind.routine.TransitionTables;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Closure;
@@ -35,6 +37,7 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.stored.Sources;
@@ -191,6 +194,10 @@ public final class FromBinder {
         if (common != null) {
             return named(common.use(reference.position()), name.last(), reference.alias(), null);
         }
+        BoundRel transition = TransitionTables.find(name, binding);
+        if (transition != null) {
+            return named(transition, name.last(), reference.alias(), null);
+        }
         Relation relation = relation(name);
         binding.needs(Right.SELECT, relation.oid(), 0);
         binding.record(found -> found.relation(reference, relation));
@@ -304,6 +311,25 @@ public final class FromBinder {
                         alias,
                         alias == null ? view.schema() : null)
                 .withLocks(derived.locks());
+    }
+
+    /// The rows of a view that its triggers change. They have NULL in the place of a key.
+    Rel rowsToChange(TableDescriptor standIn) {
+        ViewDescriptor view =
+                (ViewDescriptor)
+                        Check.present(
+                                binding.context().schema().relation(standIn.oid()),
+                                "it is being bound");
+        Rel rows =
+                view(
+                                view,
+                                Statements.table(Statements.name(view.schema(), view.name()), null),
+                                null)
+                        .rel();
+        List<Expr> values =
+                new ArrayList<>(BoundRel.references(rows).subList(0, view.columns().size()));
+        values.add(Expr.Constant.nullOf(SqlType.BYTEA));
+        return new Rel.Project(rows, values);
     }
 
     /// A subquery or view, and the locks that it leaves to the block around it.

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
@@ -64,6 +65,16 @@ public record Target(
     public static Target toChange(TableDescriptor table, Binding binding) {
         TableDescriptor written = TableTrees.withIdentities(table, binding.context().schema());
         return of(written, TableTrees.of(written, true, binding));
+    }
+
+    /// A view whose INSTEAD OF trigger carries the change out; null if it has none for it.
+    static @Nullable Target ofTrigger(ViewDescriptor view, Verb verb) {
+        if (!view.hasInsteadTrigger(TriggerDescriptor.Event.valueOf(verb.event))) {
+            return null;
+        }
+        TableDescriptor table = view.asTable();
+        return new Target(
+                table, view, of(table, null).columns(), List.of(), List.of(), 0, false, null);
     }
 
     static Target of(TableDescriptor own, @Nullable TableTree tree) {
@@ -145,7 +156,10 @@ public record Target(
         if (named == table) {
             return from.withRowKey(from.withHidden(scan));
         }
-        Rel rel = from.withHidden(scan).rel();
+        Rel rel =
+                withKey && table.hasInsteadTriggers()
+                        ? from.rowsToChange(table)
+                        : from.withHidden(scan).rel();
         if (!conditions.isEmpty()) {
             List<Expr> all = conditions.stream().map(BoundCheck::condition).toList();
             rel = new Rel.Filter(rel, Exprs.and(all));

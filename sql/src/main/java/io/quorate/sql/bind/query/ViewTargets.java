@@ -41,7 +41,16 @@ public final class ViewTargets {
         }
     }
 
+    /// As if no view had triggers.
     public Found find(ViewDescriptor view, int position) {
+        return find(view, null, position);
+    }
+
+    private Found find(ViewDescriptor view, Target.@Nullable Verb verb, int position) {
+        Target triggered = verb == null ? null : Target.ofTrigger(view, verb);
+        if (triggered != null) {
+            return new Found(triggered, null, "");
+        }
         Query query = (Query) Parser.parseStatement(view.query().sql());
         String shape = shapeThatRefuses(query);
         if (shape != null) {
@@ -57,7 +66,7 @@ public final class ViewTargets {
                 && reference.sample() == null) {
             Relation relation = from.relation(reference.name());
             if (relation instanceof ViewDescriptor deeper) {
-                Found found = new ViewTargets(inner).find(deeper, position);
+                Found found = new ViewTargets(inner).find(deeper, verb, position);
                 if (found.target() == null) {
                     return found;
                 }
@@ -179,7 +188,7 @@ public final class ViewTargets {
 
     /// The target; 55000 where there is none.
     public Target require(ViewDescriptor view, Target.Verb verb, int position) {
-        Found found = find(view, position);
+        Found found = find(view, verb, position);
         Target target = found.target();
         if (target != null) {
             return target;

@@ -43,7 +43,7 @@ public final class DescriptorCodec {
     /// Of a table with an [Inheritance]. All else is written in [#VERSION], which cluster version 2 reads.
     private static final int WITH_INHERITANCE = 15;
 
-    /// Of a table with triggers. It has an inheritance too, if only an empty one.
+    /// Of a view or table with triggers. Such a table has an inheritance too, if only an empty one.
     private static final int WITH_TRIGGERS = 16;
 
     /// Of a table with [RowSecurity]. It has the parts of the versions before, if only empty ones.
@@ -232,7 +232,7 @@ public final class DescriptorCodec {
 
     public static ByteSlice write(ViewDescriptor view) {
         ByteWriter out = new ByteWriter(256);
-        out.putByte(VERSION);
+        out.putByte(view.triggers().isEmpty() ? VERSION : WITH_TRIGGERS);
         out.putVarLong(view.oid());
         out.putString(view.schema());
         out.putString(view.name());
@@ -254,6 +254,9 @@ public final class DescriptorCodec {
         out.putBoolean(view.updatable());
         out.putBoolean(view.isSecurityBarrier());
         out.putBoolean(view.isSecurityInvoker());
+        if (!view.triggers().isEmpty()) {
+            TriggerCodec.write(view.triggers(), out);
+        }
         return out.toSlice();
     }
 
@@ -275,7 +278,8 @@ public final class DescriptorCodec {
                 version < UPDATABLE_SINCE ? CheckOption.NONE : readCheckOption(in),
                 version >= UPDATABLE_SINCE && in.getBoolean(),
                 version >= VIEW_SECURITY_SINCE && in.getBoolean(),
-                version >= VIEW_SECURITY_SINCE && in.getBoolean());
+                version >= VIEW_SECURITY_SINCE && in.getBoolean(),
+                version >= WITH_TRIGGERS ? TriggerCodec.read(in) : List.of());
     }
 
     private static CheckOption readCheckOption(ByteReader in) {

@@ -19,6 +19,7 @@ import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.ddl.trigger.TriggerClones;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
@@ -163,6 +164,7 @@ public final class Parentage {
         }
         parent.checks().forEach(check -> parts.giveCheck(check, table, false));
         parts.giveKeys(parent, table);
+        new TriggerClones(session).attach(parent, table);
     }
 
     private void requireRowsInBounds(TableDescriptor table) {
@@ -292,6 +294,7 @@ public final class Parentage {
             throw ParentRules.inheritedTwice(parent);
         }
         ParentRules.requireAlike(table, parent);
+        TriggerClones.inherit(table);
         parents.add(parent.oid());
         changes.put(table.withInheritance(table.inheritance().withParents(parents, null)));
         Hierarchy.inheritableChecks(parent).forEach(check -> parts.giveCheck(check, table, false));
@@ -339,6 +342,7 @@ public final class Parentage {
             }
         }
         changes.put(table.withInheritance(rest));
+        new TriggerClones(session).detach(current(table));
     }
 
     private void takeOverTree(TableDescriptor table) {

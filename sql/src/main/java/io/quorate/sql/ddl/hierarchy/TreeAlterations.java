@@ -14,6 +14,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
@@ -90,6 +91,8 @@ public final class TreeAlterations {
                             Hierarchy.withPartitions(table, changes.known()).stream()
                                     .filter(each -> !each.isPartitioned())
                                     .toList());
+            case AlterAction.SetTriggers set ->
+                    new TriggerChanges(session).setState(set, current(table), only);
             default -> alter(step, table);
         }
     }

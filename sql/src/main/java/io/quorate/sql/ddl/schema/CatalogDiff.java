@@ -279,7 +279,18 @@ final class CatalogDiff {
         add(traits, oid, view.schema(), view.name());
         view.columns().forEach(column -> depend(traits, column.type()));
         traits.targets().addAll(Dependencies.of(view.query(), after.schema(scope)));
+        addTriggers(traits, view.asTable());
         return traits;
+    }
+
+    private void addTriggers(Traits traits, TableDescriptor table) {
+        for (TriggerDescriptor trigger : table.triggers()) {
+            traits.oids().add(trigger.oid());
+            traits.targets().addAll(Dependencies.of(trigger, table, after.schema(scope)));
+            if (trigger.referencedTable() != 0) {
+                depend(traits, trigger.referencedTable());
+            }
+        }
     }
 
     /// A new body leaves the shape alone.
@@ -316,10 +327,7 @@ final class CatalogDiff {
                 .filter(index -> !index.columnIds().isEmpty())
                 .forEach(index -> add(traits, index.oid(), table.schema(), index.name()));
         table.checks().forEach(check -> add(traits, check));
-        for (TriggerDescriptor trigger : table.triggers()) {
-            traits.oids().add(trigger.oid());
-            traits.targets().addAll(Dependencies.of(trigger, table, after.schema(scope)));
-        }
+        addTriggers(traits, table);
         for (PolicyDescriptor policy : table.rowSecurity().policies()) {
             traits.oids().add(policy.oid());
             traits.targets().addAll(Dependencies.of(policy, after.schema(scope)));

@@ -14,6 +14,7 @@ import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.ViewDependencies;
+import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -177,6 +178,7 @@ public final class ConstraintChanges {
 
     static void drop(AlterAction.DropConstraint drop, TableDescriptor found, DdlSession session) {
         String name = drop.name().text();
+        new TriggerChanges(session).refuseDropConstraint(name, found);
         if (!found.hasConstraint(name)) {
             String message =
                     "constraint \""

@@ -65,7 +65,9 @@ public final class Dependents {
         for (ExpressionUse use : ExpressionUse.of(target, schema, session)) {
             if (!isGoing(use)) {
                 expressions.add(use);
-                note(use.description(), on);
+                if (!use.isAutomatic()) {
+                    note(use.description(), on);
+                }
             }
         }
         ViewDependencies.readersOf(oid, column, schema).forEach(view -> add(view, on));

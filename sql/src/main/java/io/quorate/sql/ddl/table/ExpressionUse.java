@@ -8,9 +8,11 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.trigger.TriggerStore;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.stored.Dependencies;
 import java.util.ArrayList;
@@ -21,23 +23,38 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A part of a table or domain whose stored expression depends on other objects.
+/// A part of a table, view or domain whose stored expression depends on other objects.
 ///
 /// @param owner the oid of the table or domain
 /// @param description as messages call it
 /// @param columns of the owner; dropping one of them drops this part too
 /// @param drop removes the part, if it is still there
+/// @param isAutomatic whether it goes without CASCADE and without a notice
 public record ExpressionUse(
         long owner,
         String description,
         Set<String> columns,
         Set<Dependencies.Target> targets,
-        Runnable drop) {
+        Runnable drop,
+        boolean isAutomatic) {
+
+    ExpressionUse(
+            long owner,
+            String description,
+            Set<String> columns,
+            Set<Dependencies.Target> targets,
+            Runnable drop) {
+        this(owner, description, columns, targets, drop, false);
+    }
+
     /// The expressions that depend on an object or on one of its columns.
     public static List<ExpressionUse> of(
             Dependencies.Target target, Schema schema, DdlSession session) {
         Finder finder = new Finder(schema, session, new ArrayList<>());
         schema.mentioning(target.oid(), TableDescriptor.class).forEach(finder::table);
+        for (ViewDescriptor view : schema.mentioning(target.oid(), ViewDescriptor.class)) {
+            finder.triggers(view.asTable(), session.described(view));
+        }
         schema.mentioning(target.oid(), DomainType.class).forEach(finder::domain);
         return finder.found().stream().filter(use -> use.targets().contains(target)).toList();
     }
@@ -62,18 +79,7 @@ public record ExpressionUse(
                         List.of(),
                         () -> change(table, now -> now.withChecks(without(now.checks(), check))));
             }
-            for (TriggerDescriptor trigger :
-                    table.triggers().stream()
-                            .sorted(Comparator.comparingLong(TriggerDescriptor::oid))
-                            .toList()) {
-                found.add(
-                        new ExpressionUse(
-                                table.oid(),
-                                "trigger " + trigger.name() + " on " + owner,
-                                Set.of(),
-                                Dependencies.of(trigger, table, schema),
-                                () -> change(table, now -> now.withoutTrigger(trigger.oid()))));
-            }
+            triggers(table, owner);
             for (PolicyDescriptor policy : table.rowSecurity().policiesByOid()) {
                 found.add(
                         new ExpressionUse(
@@ -113,6 +119,35 @@ public record ExpressionUse(
             if (table.partitioning() != null) {
                 for (String key : table.partitioning().allKeys()) {
                     add(table.oid(), owner, key, List.of(), () -> refuse("a partition key"));
+                }
+            }
+        }
+
+        /// A clone goes with its origin, which uses the same objects.
+        void triggers(TableDescriptor table, String owner) {
+            for (TriggerDescriptor trigger :
+                    table.triggers().stream()
+                            .sorted(Comparator.comparingLong(TriggerDescriptor::oid))
+                            .toList()) {
+                String description = "trigger " + trigger.name() + " on " + owner;
+                Runnable drop = () -> new TriggerStore(session).removeIfThere(table.oid(), trigger);
+                found.add(
+                        new ExpressionUse(
+                                table.oid(),
+                                description,
+                                Set.of(),
+                                Dependencies.of(trigger, table, schema),
+                                drop,
+                                trigger.isClone()));
+                if (trigger.referencedTable() != 0) {
+                    found.add(
+                            new ExpressionUse(
+                                    table.oid(),
+                                    description,
+                                    Set.of(),
+                                    Set.of(new Dependencies.Target(trigger.referencedTable(), 0)),
+                                    drop,
+                                    true));
                 }
             }
         }

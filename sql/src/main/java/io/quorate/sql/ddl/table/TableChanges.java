@@ -149,7 +149,8 @@ public final class TableChanges {
                             session);
             case AlterAction.SetTablespace set ->
                     StorageHints.accept(List.of(), set.tablespace(), session);
-            case AlterAction.SetTriggers set -> new TriggerChanges(session).setState(set, table);
+            case AlterAction.SetTriggers set ->
+                    new TriggerChanges(session).setState(set, table, false);
             case AlterAction.SetRowSecurity set -> new PolicyChanges(session).set(set, table);
             case AlterAction.SetLogged _ -> session.notice("01000", "every table is logged");
             case AlterAction.ColumnHint hint -> StorageHints.accept(hint, table, session);

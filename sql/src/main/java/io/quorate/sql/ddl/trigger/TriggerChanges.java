@@ -3,18 +3,15 @@ package io.quorate.sql.ddl.trigger;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
-import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Deferral;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -27,82 +24,100 @@ import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateTrigger;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
-import io.quorate.sql.parse.ast.Trees;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the triggers of a table. Like any change of a table it first waits for its writers, so no committed write misses
-/// a trigger.
+/// The statements that create, change and drop the triggers of a table or view.
 public final class TriggerChanges {
     private final DdlSession session;
     private final SchemaTransaction changes;
+    private final TriggerStore store;
+    private final TriggerClones clones;
 
     public TriggerChanges(DdlSession session) {
         this.session = session;
         changes = session.changes();
+        store = new TriggerStore(session);
+        clones = new TriggerClones(session);
     }
 
     public void create(CreateTrigger create) {
-        TableDescriptor found = tableForTriggers(create.table());
-        session.principal().require(Right.TRIGGER, Securable.of(found));
+        Relation relation = requireRelation(create.table());
+        TriggerRules.requireSuited(relation, create);
+        session.principal().require(Right.TRIGGER, Securable.of(relation));
+        TriggerDescriptor.Constraint constraint = constraintOf(create);
+        TriggerRules.requireConsistent(create);
+        TableDescriptor found = Check.present(TriggerStore.tableOf(relation), "it is suited");
         RoutineDescriptor function = functionOf(create.function(), found);
-        TableDescriptor table = takeOver(found);
-        List<Event> events =
-                create.events().stream()
-                        .map(each -> Event.valueOf(each.toUpperCase(Locale.ROOT)))
-                        .sorted()
-                        .toList();
-        if (create.isForEachRow() && events.contains(Event.TRUNCATE)) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "TRUNCATE FOR EACH ROW triggers are not supported");
+        if (create.isForEachRow() && found.isPartitioned()) {
+            Hierarchy.withPartitions(found, changes.known())
+                    .forEach(
+                            each -> session.principal().require(Right.TRIGGER, Securable.of(each)));
         }
+        TableDescriptor table = store.takeOver(found);
         String name = create.name().text();
         TriggerDescriptor old = table.trigger(name);
-        if (old != null && !create.orReplace()) {
-            throw duplicate(name, table);
+        if (old != null) {
+            TriggerRules.requireReplaceable(old, table, create.orReplace(), false);
         }
-        changes.put(
-                table.withTrigger(
-                        new TriggerDescriptor(
-                                old == null ? changes.newId() : old.oid(),
-                                name,
-                                function.oid(),
-                                create.isBefore(),
-                                create.isForEachRow(),
-                                events,
-                                columnIds(create.columns(), table),
-                                conditionOf(create, events, table),
-                                create.arguments(),
-                                TriggerDescriptor.State.ENABLED)));
-    }
-
-    private TableDescriptor tableForTriggers(QualifiedName name) {
-        Relation relation = requireRelation(name);
-        if (relation instanceof SystemView) {
-            throw Principal.refusal(
-                    "permission denied: \"" + relation.name() + "\" is a system catalog");
-        }
-        if (!(relation instanceof TableDescriptor table) || isPartitioned(table)) {
-            throw DdlErrors.unsupported(
-                    relation instanceof ViewDescriptor
-                            ? "a trigger on a view"
-                            : "a trigger on a partitioned table",
-                    name.position());
-        }
-        if (table.query() != null) {
+        if (constraint != null && table.hasConstraint(name)) {
             throw new QuorateException(
-                            ErrorCode.WRONG_OBJECT_TYPE,
-                            "relation \"" + table.name() + "\" cannot have triggers")
-                    .withDetail("This operation is not supported for materialized views.");
+                    ErrorCode.DUPLICATE_OBJECT,
+                    "constraint \"%s\" for relation \"%s\" already exists"
+                            .formatted(name, table.name()));
         }
-        return table;
+        Expression when = create.when();
+        if (when != null) {
+            TriggerRules.requireVisible(when, create, table);
+        }
+        TriggerDescriptor trigger =
+                new TriggerDescriptor(
+                        old == null ? changes.newId() : old.oid(),
+                        name,
+                        function.oid(),
+                        TriggerRules.timingOf(create),
+                        create.isForEachRow(),
+                        TriggerRules.eventsOf(create),
+                        TriggerRules.columnIds(create.columns(), table),
+                        when == null ? null : session.definitions().triggerCondition(when, table),
+                        create.arguments(),
+                        TriggerDescriptor.State.ENABLED,
+                        TriggerRules.transitionTable(create, false),
+                        TriggerRules.transitionTable(create, true),
+                        constraint,
+                        0);
+        if (old != null && old.isForEachRow() && !trigger.isForEachRow()) {
+            clones.remove(table, old);
+        }
+        store.put(table, trigger);
+        if (trigger.isForEachRow()) {
+            clones.handDown(trigger, store.current(table), create.orReplace());
+        }
     }
 
-    private static boolean isPartitioned(TableDescriptor table) {
-        return table.partitioning() != null || table.isPartitioned();
+    private TriggerDescriptor.@Nullable Constraint constraintOf(CreateTrigger create) {
+        ObjectStatement.TriggerConstraint written = create.constraint();
+        if (written == null) {
+            return null;
+        }
+        QualifiedName from = written.from();
+        Relation referenced = from == null ? null : requireRelation(from);
+        if (referenced != null) {
+            session.principal().require(Right.TRIGGER, Securable.of(referenced));
+            if (Schema.isTemporary(referenced.schema())
+                    && !Schema.isTemporary(requireRelation(create.table()).schema())) {
+                throw DdlErrors.unsupported(
+                        "a temporary table in a trigger of a permanent table", written.position());
+            }
+        }
+        return new TriggerDescriptor.Constraint(
+                switch (written.deferral()) {
+                    case NOT_DEFERRABLE -> Deferral.NOT_DEFERRABLE;
+                    case DEFERRABLE -> Deferral.INITIALLY_IMMEDIATE;
+                    case INITIALLY_DEFERRED -> Deferral.INITIALLY_DEFERRED;
+                },
+                referenced == null ? 0 : referenced.oid());
     }
 
     private Relation requireRelation(QualifiedName name) {
@@ -125,7 +140,7 @@ public final class TriggerChanges {
         session.principal().requireOnSchema(Right.USAGE, function.schema());
         session.principal().require(Right.EXECUTE, Securable.of(function));
         if (!function.returnsTrigger()) {
-            throw invalid(
+            throw TriggerRules.invalid(
                     "function " + String.join(".", name.parts()) + " must return type trigger");
         }
         if (function.returnsSet()) {
@@ -138,89 +153,13 @@ public final class TriggerChanges {
         return function;
     }
 
-    private static List<Integer> columnIds(List<Name> names, TableDescriptor table) {
-        List<Integer> ids = new ArrayList<>();
-        for (Name name : names) {
-            ColumnDescriptor column = table.column(name.text());
-            if (column == null) {
-                throw new QuorateException(
-                        ErrorCode.UNDEFINED_COLUMN,
-                        "column \""
-                                + name.text()
-                                + "\" of relation \""
-                                + table.name()
-                                + "\" does not exist");
-            }
-            if (ids.contains(column.id())) {
-                throw new QuorateException(
-                        ErrorCode.DUPLICATE_COLUMN,
-                        "column \"" + name.text() + "\" specified more than once");
-            }
-            ids.add(column.id());
-        }
-        return ids;
-    }
-
-    private @Nullable String conditionOf(
-            CreateTrigger create, List<Event> events, TableDescriptor table) {
-        Expression when = create.when();
-        if (when == null) {
-            return null;
-        }
-        Trees.walk(
-                when,
-                node -> {
-                    if (node instanceof Expression.ColumnReference reference) {
-                        requireVisible(reference.parts(), create, events, table);
-                    } else if (node instanceof Expression.Star star
-                            && !star.qualifier().isEmpty()) {
-                        requireVisible(star.qualifier(), create, events, table);
-                    }
-                });
-        return session.definitions().triggerCondition(when, table);
-    }
-
-    /// Throws for a name in WHEN whose row the trigger does not have.
-    private static void requireVisible(
-            List<String> name, CreateTrigger create, List<Event> events, TableDescriptor table) {
-        boolean isNew = name.getFirst().equals("new");
-        if (!isNew && !name.getFirst().equals("old")) {
-            if (name.size() == 1 && table.column(name.getFirst()) != null) {
-                throw new QuorateException(
-                        ErrorCode.AMBIGUOUS_COLUMN,
-                        "column reference \"" + name.getFirst() + "\" is ambiguous");
-            }
-            return;
-        }
-        if (!create.isForEachRow()) {
-            throw invalid("statement trigger's WHEN condition cannot reference column values");
-        }
-        if (events.contains(isNew ? Event.DELETE : Event.INSERT)) {
-            throw invalid(
-                    isNew
-                            ? "DELETE trigger's WHEN condition cannot reference NEW values"
-                            : "INSERT trigger's WHEN condition cannot reference OLD values");
-        }
-        for (ColumnDescriptor column : table.visibleColumns()) {
-            if (isNew
-                    && create.isBefore()
-                    && column.isGenerated()
-                    && (name.size() == 1 || name.getLast().equals(column.name()))) {
-                throw invalid(
-                                "BEFORE trigger's WHEN condition cannot reference NEW generated columns")
-                        .withDetail("Column \"" + column.name() + "\" is a generated column.");
-            }
-        }
-    }
-
     /// Its names are those of a table and a trigger.
     public void drop(ObjectStatement.Drop drop) {
         QualifiedName name = drop.names().getFirst();
         QualifiedName tableName = new QualifiedName(name.qualifier(), name.position());
         Relation relation = Relations.find(tableName, session);
-        if (drop.ifExists()
-                && !(relation instanceof TableDescriptor table
-                        && table.trigger(name.last()) != null)) {
+        TableDescriptor found = TriggerStore.tableOf(relation);
+        if (drop.ifExists() && (found == null || found.trigger(name.last()) == null)) {
             String shown =
                     "relation \""
                             + String.join(".", tableName.parts())
@@ -230,18 +169,61 @@ public final class TriggerChanges {
                     relation == null ? shown : "trigger \"" + name.last() + "\" for " + shown);
             return;
         }
-        TableDescriptor table = takeOver(ownedTable(tableName, name.last()));
-        changes.put(table.withoutTrigger(require(name.last(), table).oid()));
+        TableDescriptor table = store.takeOver(ownedTable(tableName, name.last()));
+        TriggerDescriptor trigger = require(name.last(), table);
+        if (trigger.isClone()) {
+            String origin =
+                    "trigger " + trigger.name() + " on " + session.described(parentOf(table));
+            throw required("trigger " + trigger.name() + " on " + session.described(table), origin);
+        }
+        clones.remove(table, trigger);
+    }
+
+    /// For ALTER TABLE … DROP CONSTRAINT, which cannot drop the constraint of a trigger.
+    public void refuseDropConstraint(String name, TableDescriptor table) {
+        TriggerDescriptor trigger = table.trigger(name);
+        if (trigger != null && trigger.constraint() != null && !table.hasConstraint(name)) {
+            String suffix = name + " on " + session.described(table);
+            throw required("constraint " + suffix, "trigger " + suffix);
+        }
+    }
+
+    private static QuorateException required(String object, String by) {
+        return new QuorateException(
+                        ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                        "cannot drop " + object + " because " + by + " requires it")
+                .withHint("You can drop " + by + " instead.");
+    }
+
+    private TableDescriptor parentOf(TableDescriptor partition) {
+        return Check.present(
+                Hierarchy.partitionedParent(partition, changes.known()),
+                "only a partition has clones");
     }
 
     public void rename(ObjectStatement.RenameTrigger rename) {
-        TableDescriptor table = takeOver(ownedTable(rename.table(), rename.name().text()));
+        TableDescriptor table = store.takeOver(ownedTable(rename.table(), rename.name().text()));
         TriggerDescriptor trigger = require(rename.name().text(), table);
-        String name = rename.newName().text();
-        if (!name.equals(trigger.name()) && table.trigger(name) != null) {
-            throw duplicate(name, table);
+        if (trigger.isClone()) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cannot rename trigger \"%s\" on table \"%s\""
+                                    .formatted(trigger.name(), table.name()))
+                    .withHint(
+                            "Rename the trigger on the partitioned table \""
+                                    + parentOf(table).name()
+                                    + "\" instead.");
         }
-        changes.put(table.withTrigger(trigger.withName(name)));
+        String name = rename.newName().text();
+        clones.withClones(
+                table,
+                trigger,
+                (each, clone) -> {
+                    if (!name.equals(clone.name()) && each.trigger(name) != null) {
+                        throw TriggerRules.taken(name, each, "already exists");
+                    }
+                    store.put(each, clone.withName(name));
+                });
     }
 
     /// For COMMENT ON.
@@ -255,7 +237,8 @@ public final class TriggerChanges {
                 .oid();
     }
 
-    public void setState(AlterAction.SetTriggers action, TableDescriptor found) {
+    /// @param only whether the clones in partitions stay as they are
+    public void setState(AlterAction.SetTriggers action, TableDescriptor found, boolean only) {
         TriggerDescriptor.State state =
                 TriggerDescriptor.State.valueOf(action.state().toUpperCase(Locale.ROOT));
         if (action.isAll()
@@ -269,28 +252,28 @@ public final class TriggerChanges {
         if (action.name() == null && found.triggers().isEmpty()) {
             return;
         }
-        TableDescriptor table = takeOver(found);
+        TableDescriptor table = store.takeOver(found);
         Name name = action.name();
         for (TriggerDescriptor trigger :
                 name == null ? table.triggers() : List.of(require(name.text(), table))) {
-            table = table.withTrigger(trigger.withState(state));
+            if (only) {
+                store.put(table, trigger.withState(state));
+            } else {
+                clones.withClones(
+                        table, trigger, (each, clone) -> store.put(each, clone.withState(state)));
+            }
         }
-        changes.put(table);
     }
 
     private TableDescriptor ownedTable(QualifiedName name, String trigger) {
         Relation relation = requireRelation(name);
-        if (!(relation instanceof TableDescriptor table)) {
+        TableDescriptor table = TriggerStore.tableOf(relation);
+        if (table == null) {
             throw missing(trigger, relation);
         }
         require(trigger, table);
-        session.principal().requireOwner(Securable.of(table));
+        session.principal().requireOwner(Securable.of(relation));
         return table;
-    }
-
-    private TableDescriptor takeOver(TableDescriptor table) {
-        changes.blockWrites(List.of(table));
-        return Check.present(changes.known().table(table.oid()), "it is locked");
     }
 
     private static TriggerDescriptor require(String name, TableDescriptor table) {
@@ -305,15 +288,5 @@ public final class TriggerChanges {
         return new QuorateException(
                 ErrorCode.UNDEFINED_OBJECT,
                 "trigger \"" + name + "\" for table \"" + relation.name() + "\" does not exist");
-    }
-
-    private static QuorateException duplicate(String name, TableDescriptor table) {
-        return new QuorateException(
-                ErrorCode.DUPLICATE_OBJECT,
-                "trigger \"" + name + "\" for relation \"" + table.name() + "\" already exists");
-    }
-
-    private static QuorateException invalid(String message) {
-        return new QuorateException(ErrorCode.INVALID_OBJECT_DEFINITION, message);
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,6 +39,8 @@ public final class DeferredChecks {
     /// Kept until the transaction ends or rolls back, since savepoints keep checks that are done.
     private final Reservation memory;
 
+    private final DeferredTriggers triggers;
+
     private @Nullable Boolean allDeferred;
     private Map<Long, Boolean> deferred = Map.of();
 
@@ -48,6 +51,7 @@ public final class DeferredChecks {
     public static final class Mark {
         private final List<ConstraintChecks.Pending> pending;
         private final int count;
+        private final DeferredTriggers.Mark triggers;
         private final long bytes;
         private final @Nullable Boolean allDeferred;
         private final Map<Long, Boolean> deferred;
@@ -55,6 +59,7 @@ public final class DeferredChecks {
         private Mark(DeferredChecks of) {
             pending = of.pending;
             count = pending.size();
+            triggers = of.triggers.mark();
             bytes = of.memory.bytes();
             allDeferred = of.allDeferred;
             deferred = of.deferred;
@@ -63,6 +68,11 @@ public final class DeferredChecks {
 
     public DeferredChecks(MemoryAccount account) {
         memory = account.open("the queue of deferred constraint checks");
+        triggers = new DeferredTriggers(memory);
+    }
+
+    public DeferredTriggers triggers() {
+        return triggers;
     }
 
     public Mark mark() {
@@ -72,6 +82,7 @@ public final class DeferredChecks {
     public void rollbackTo(Mark mark) {
         mark.pending.subList(mark.count, mark.pending.size()).clear();
         replace(mark.pending);
+        triggers.rollbackTo(mark.triggers);
         memory.resize(mark.bytes);
         allDeferred = mark.allDeferred;
         deferred = mark.deferred;
@@ -100,6 +111,7 @@ public final class DeferredChecks {
     /// The transaction is over.
     public void clear() {
         memory.release();
+        triggers.clear();
         replace(new ArrayList<>());
         isPartial = false;
         allDeferred = null;
@@ -143,9 +155,10 @@ public final class DeferredChecks {
         }
     }
 
-    /// Whether checks are pending for rows of a table.
+    /// Whether checks or triggers are pending for rows of a table.
     public boolean concerns(long tableOid) {
-        return pending.stream().anyMatch(check -> check.table().rows().table().oid() == tableOid);
+        return pending.stream().anyMatch(check -> check.table().rows().table().oid() == tableOid)
+                || triggers.concerns(tableOid);
     }
 
     /// Removes the checks of constraints that a statement has dropped.
@@ -197,8 +210,15 @@ public final class DeferredChecks {
     }
 
     public boolean isDeferred(ConstraintChecks.Pending check) {
-        Deferral deferral = check.deferral();
-        Boolean said = deferred.getOrDefault(check.constraintOid(), allDeferred);
+        return isDeferred(check.constraintOid(), check.deferral());
+    }
+
+    public boolean isDeferred(TriggerDescriptor trigger) {
+        return isDeferred(trigger.oid(), trigger.deferral());
+    }
+
+    private boolean isDeferred(long constraint, Deferral deferral) {
+        Boolean said = deferred.getOrDefault(constraint, allDeferred);
         return deferral.isDeferrable()
                 && (said == null ? deferral == Deferral.INITIALLY_DEFERRED : said);
     }

@@ -2,80 +2,181 @@ package io.quorate.sql.exec.constraint;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.nested.RowStore;
 import io.quorate.sql.nested.TriggerCall;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The AFTER triggers that wait for the end of a statement, and which statement triggers it has met. The rows spill to disk.
+/// The AFTER triggers that wait for the end of a statement, and its transition tables. The rows spill to disk.
 public final class TriggerQueue {
+    private final Workspace workspace;
     private final HeldRows rows;
 
     /// What the numbers in `rows` stand for; the calls have no rows.
     private final List<TriggerCall> kinds = new ArrayList<>();
 
-    private final List<Change> changes = new ArrayList<>();
+    // These two are looked up by key only.
+    private final Map<Key, Integer> kindNumbers = new HashMap<>();
+    private final Map<Key, Change> changes = new HashMap<>();
 
-    /// A kind of change that the statement makes to a table.
-    ///
-    /// @param columns the ids of those that an update sets
-    public record Change(TableDescriptor table, Event event, Set<Integer> columns) {}
+    /// In the order of their AFTER STATEMENT triggers.
+    private final SequencedSet<Change> ended = new LinkedHashSet<>();
+
+    /// @param oid of a trigger or a table
+    private record Key(long oid, Event event) {}
+
+    /// All changes of one kind that a statement and its cascades make to a table.
+    public static final class Change {
+        private final TableDescriptor table;
+        private final Event event;
+
+        /// The ids of the columns that an update sets.
+        private final Set<Integer> columns = new HashSet<>();
+
+        private final @Nullable RowStore oldTable;
+        private final @Nullable RowStore newTable;
+
+        /// How many row triggers fire before its statement triggers.
+        private long place;
+
+        private Change(TableDescriptor table, Event event, Supplier<RowStore> stores) {
+            this.table = table;
+            this.event = event;
+            oldTable = isWanted(TriggerDescriptor::oldTable) ? stores.get() : null;
+            newTable = isWanted(TriggerDescriptor::newTable) ? stores.get() : null;
+        }
+
+        private boolean isWanted(Function<TriggerDescriptor, @Nullable String> name) {
+            return table.triggers().stream()
+                    .anyMatch(each -> each.events().contains(event) && name.apply(each) != null);
+        }
+
+        public TableDescriptor table() {
+            return table;
+        }
+
+        public Event event() {
+            return event;
+        }
+
+        public Set<Integer> columns() {
+            return columns;
+        }
+
+        /// Adds a changed row to the transition tables that a trigger reads.
+        public void capture(
+                @Nullable Object @Nullable [] oldRow, @Nullable Object @Nullable [] newRow) {
+            capture(oldTable, oldRow);
+            capture(newTable, newRow);
+        }
+
+        private void capture(@Nullable RowStore store, @Nullable Object @Nullable [] row) {
+            if (store != null && row != null) {
+                store.add(Arrays.copyOf(row, table.visibleColumns().size()));
+            }
+        }
+
+        /// The firing of one of its AFTER STATEMENT triggers.
+        public TriggerCall callOf(TriggerDescriptor trigger) {
+            return new TriggerCall(table, trigger, event, null, null, oldTable, newTable);
+        }
+    }
 
     TriggerQueue(Workspace workspace) {
+        this.workspace = workspace;
         rows = workspace.holdRows();
     }
 
-    /// Notes a kind of change. False if the statement has made one to the table before.
-    public boolean begin(Change change) {
-        int afterOthers = changes.size();
-        for (int i = changes.size() - 1; i >= 0; i--) {
-            Change earlier = changes.get(i);
-            if (earlier.table().oid() == change.table().oid()) {
-                if (earlier.event() == change.event()) {
-                    earlier.columns().addAll(change.columns());
-                    return false;
-                }
-                afterOthers = i;
-            }
-        }
-        changes.add(
-                afterOthers,
-                new Change(change.table(), change.event(), new HashSet<>(change.columns())));
-        return true;
+    /// Null if the statement has not begun such a change.
+    public @Nullable Change find(TableDescriptor table, Event event) {
+        return changes.get(new Key(table.oid(), event));
     }
 
-    /// In the order of their AFTER STATEMENT triggers: by table, and there the last first.
-    public List<Change> changes() {
-        return changes;
+    public Change begin(TableDescriptor table, Event event) {
+        Change change = new Change(table, event, () -> new TransitionTable(workspace.holdRows()));
+        changes.put(new Key(table.oid(), event), change);
+        return change;
+    }
+
+    /// Its AFTER STATEMENT triggers fire after the row triggers so far, unless it goes on later.
+    public void end(Change change) {
+        change.place = rows.size();
+        ended.addLast(change);
     }
 
     public void add(TriggerCall call) {
-        int kind = 0;
-        while (kind < kinds.size()
-                && !(kinds.get(kind).trigger().oid() == call.trigger().oid()
-                        && kinds.get(kind).event() == call.event())) {
-            kind++;
-        }
-        if (kind == kinds.size()) {
-            kinds.add(new TriggerCall(call.table(), call.trigger(), call.event(), null, null));
-        }
+        int kind =
+                kindNumbers.computeIfAbsent(
+                        new Key(call.trigger().oid(), call.event()),
+                        _ -> {
+                            Change change =
+                                    call.trigger().hasTransitionTables()
+                                            ? find(call.table(), call.event())
+                                            : null;
+                            kinds.add(
+                                    change == null
+                                            ? new TriggerCall(
+                                                    call.table(),
+                                                    call.trigger(),
+                                                    call.event(),
+                                                    null,
+                                                    null)
+                                            : change.callOf(call.trigger()));
+                            return kinds.size() - 1;
+                        });
         rows.add(new @Nullable Object[] {(long) kind, call.oldRow(), call.newRow()});
     }
 
-    /// Hands over the row triggers in the order in which they came. Called once.
-    public void drain(Consumer<TriggerCall> action) {
+    /// Hands over the row triggers and the ends of changes, in the order in which they came. Called once.
+    public void drain(Consumer<TriggerCall> onRow, Consumer<Change> onEnd) {
+        long place = 0;
         for (@Nullable Object[] row : rows) {
+            while (!ended.isEmpty() && ended.getFirst().place <= place) {
+                onEnd.accept(ended.removeFirst());
+            }
             TriggerCall kind =
                     kinds.get(((Long) Check.present(row[0], "it has a kind")).intValue());
-            action.accept(
-                    new TriggerCall(kind.table(), kind.trigger(), kind.event(), row[1], row[2]));
+            onRow.accept(
+                    new TriggerCall(
+                            kind.table(),
+                            kind.trigger(),
+                            kind.event(),
+                            row[1],
+                            row[2],
+                            kind.oldTable(),
+                            kind.newTable()));
+            place++;
         }
         rows.close();
+        ended.forEach(onEnd);
+    }
+
+    /// It can be read any number of times.
+    private record TransitionTable(HeldRows rows) implements RowStore {
+        @Override
+        public void add(@Nullable Object[] row) {
+            rows.add(row);
+        }
+
+        @Override
+        public Iterator<@Nullable Object[]> read() {
+            return rows.iterator();
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public abstract class ChangeOperator implements Operator {
     private @Nullable HeldRows returned;
     private @Nullable RowSource giving;
     private long affected;
+    private @Nullable Triggers triggers;
 
     ChangeOperator(Frame frame, @Nullable List<Scalar> returning) {
         this.frame = frame;
@@ -29,6 +31,12 @@ public abstract class ChangeOperator implements Operator {
 
     /// Makes the change, calling [#changed] for each row.
     abstract void change();
+
+    /// Null if there are none. Their AFTER STATEMENT triggers are queued after [#change].
+    final @Nullable Triggers triggersOf(PlanNode.ChangedTable table) {
+        triggers = Triggers.of(table, frame);
+        return triggers;
+    }
 
     /// Counts a row.
     ///
@@ -66,6 +74,9 @@ public abstract class ChangeOperator implements Operator {
     @Override
     public final void open() {
         change();
+        if (triggers != null) {
+            triggers.end();
+        }
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.ReferencedPartitions;
 import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.row.TableRows;
@@ -36,7 +37,6 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the queued [ConstraintChecks] at the end of a statement: first the referential actions, in the order
@@ -66,6 +66,24 @@ public final class ConstraintChecker {
 
     /// Runs the checks of the frame's run that are not deferred, and those that they cause. Then its AFTER triggers fire.
     public static void checkStatement(Frame frame) {
+        dropForeignKeysOfReplica(frame);
+        checkQueued(frame);
+    }
+
+    /// With `session_replication_role = replica`, foreign keys neither check nor act.
+    private static void dropForeignKeysOfReplica(Frame frame) {
+        ConstraintChecks checks = frame.run().checks();
+        if (checks.size() > 0
+                && frame.call() instanceof TriggerHost host
+                && host.firesTriggers()
+                && host.isReplica()) {
+            checks.referring().clear();
+            checks.gone().clear();
+        }
+    }
+
+    /// As [#checkStatement], whatever the replication role is now.
+    public static void checkQueued(Frame frame) {
         ConstraintChecks checks = frame.run().checks();
         defer(frame);
         if (checks.size() > 0) {
@@ -79,6 +97,7 @@ public final class ConstraintChecker {
 
     /// Looks up what new rows refer to outside their own table; the rest waits.
     public static void checkOtherTables(Frame frame) {
+        dropForeignKeysOfReplica(frame);
         defer(frame);
         new ConstraintChecker(frame.run().checks()).lookUpInOtherTables(frame);
     }
@@ -226,10 +245,9 @@ public final class ConstraintChecker {
         int width = dependent.table().rows().table().columns().size();
         boolean deletes = action == Action.CASCADE && change.newRow() == null;
         Triggers triggers = Triggers.of(dependent.table(), frame);
-        Set<Integer> columns =
-                triggers == null ? Set.of() : triggers.columnsAt(dependent.positions());
         if (triggers != null) {
-            triggers.begin(deletes ? Event.DELETE : Event.UPDATE, columns);
+            triggers.assigns(dependent.positions());
+            triggers.begin(deletes ? Event.DELETE : Event.UPDATE);
         }
         for (@Nullable Object[] target : targets.rows()) {
             Cancellation.step();
@@ -246,7 +264,7 @@ public final class ConstraintChecker {
             @Nullable Object[] newRow = oldRow.clone();
             set(change, action, newRow, frame);
             if (triggers != null) {
-                Triggers.Updated updated = triggers.update(writer, key, oldRow, newRow, columns);
+                Triggers.Updated updated = triggers.update(writer, key, oldRow, newRow);
                 stillReferring |=
                         updated == null
                                 || !ConstraintChecks.differ(
@@ -265,6 +283,9 @@ public final class ConstraintChecker {
                             oldRow,
                             newRow,
                             dependent.positions());
+        }
+        if (triggers != null) {
+            triggers.end();
         }
         return stillReferring;
     }

@@ -8,7 +8,6 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Arrays;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes the rows of its input, which are as in [UpdateOperator].
@@ -25,9 +24,9 @@ public final class DeleteOperator extends ChangeOperator {
     @Override
     void change() {
         int width = node.table().rows().table().columns().size();
-        Triggers triggers = Triggers.of(node.table(), frame());
+        Triggers triggers = triggersOf(node.table());
         if (triggers != null) {
-            triggers.begin(Event.DELETE, Set.of());
+            triggers.begin(Event.DELETE);
         }
         TableWriter writer = TableWriter.of(node.table(), frame());
         TargetRows.forEach(

@@ -7,7 +7,6 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Inserts the rows of its input. They are all read first where reading could meet what was written:
@@ -26,9 +25,9 @@ public final class InsertOperator extends ChangeOperator {
     @Override
     void change() {
         TableWriter writer = TableWriter.of(node.table(), frame());
-        triggers = Triggers.of(node.table(), frame());
+        triggers = triggersOf(node.table());
         if (triggers != null) {
-            triggers.begin(Event.INSERT, Set.of());
+            triggers.begin(Event.INSERT);
         }
         if (triggers == null
                 && node.input() instanceof PlanNode.Values values

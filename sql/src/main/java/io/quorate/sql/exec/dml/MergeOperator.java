@@ -43,7 +43,6 @@ public final class MergeOperator extends ChangeOperator {
     private final PlanNode.Merge node;
     private final int width;
     private @Nullable Triggers triggers;
-    private final Set<Integer> updatedColumns = new HashSet<>();
 
     public MergeOperator(Operator input, PlanNode.Merge node, Frame frame) {
         super(frame, null);
@@ -111,7 +110,7 @@ public final class MergeOperator extends ChangeOperator {
     }
 
     private void beginTriggers() {
-        Triggers found = Triggers.of(node.table(), frame());
+        Triggers found = triggersOf(node.table());
         if (found == null) {
             return;
         }
@@ -123,14 +122,14 @@ public final class MergeOperator extends ChangeOperator {
                 case PlanNode.MergeAction.Delete _ -> events.add(Event.DELETE);
                 case PlanNode.MergeAction.Update update -> {
                     events.add(Event.UPDATE);
-                    updatedColumns.addAll(found.columnsAt(update.positions()));
+                    found.assigns(update.positions());
                 }
                 case PlanNode.MergeAction.Nothing _ -> {}
             }
         }
         Stream.of(Event.INSERT, Event.UPDATE, Event.DELETE)
                 .filter(events::contains)
-                .forEach(event -> found.begin(event, updatedColumns));
+                .forEach(found::begin);
     }
 
     /// Row by row. The new rows are not checked yet, and their keys are placeholders.
@@ -147,7 +146,7 @@ public final class MergeOperator extends ChangeOperator {
             } else if (newRow == null) {
                 isDone = firing.delete(writer, key, oldRow);
             } else {
-                isDone = firing.update(writer, key, oldRow, newRow, updatedColumns) != null;
+                isDone = firing.update(writer, key, oldRow, newRow) != null;
             }
             if (isDone) {
                 changed(Evaluator.NO_ROW);

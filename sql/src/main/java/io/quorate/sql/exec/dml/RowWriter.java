@@ -156,16 +156,7 @@ final class RowWriter implements TableWriter {
                                     ErrorCode.WITH_CHECK_OPTION_VIOLATION,
                                     "new row violates check option for view " + name)
                             .withDetail(failingRow(row));
-            case PARTITION ->
-                    new QuorateException(
-                                    ErrorCode.CHECK_VIOLATION,
-                                    "new row for relation "
-                                            + name
-                                            + " violates partition constraint")
-                            .withDetail(failingRow(row))
-                            .withObject(
-                                    new ErrorObject(
-                                            table.schema(), table.name(), null, null, null));
+            case PARTITION -> outsidePartition(check.name(), row);
             case ROUTE ->
                     new QuorateException(
                                     ErrorCode.CHECK_VIOLATION,
@@ -183,6 +174,14 @@ final class RowWriter implements TableWriter {
                                     ErrorObject.ofConstraint(
                                             table.schema(), table.name(), check.name()));
         };
+    }
+
+    QuorateException outsidePartition(String partition, @Nullable Object[] row) {
+        return new QuorateException(
+                        ErrorCode.CHECK_VIOLATION,
+                        "new row for relation \"" + partition + "\" violates partition constraint")
+                .withDetail(failingRow(row))
+                .withObject(new ErrorObject(table.schema(), table.name(), null, null, null));
     }
 
     /// What indexes look at is not stored: it is computed anew for the rows that are there.

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.dml.TableWriter.Arbiter;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.stored.Deparser;
@@ -85,7 +86,29 @@ final class TreeWriter implements TableWriter {
         return stored;
     }
 
-    private Member route(@Nullable Object[] row) {
+    /// Whether the row belongs to that partition.
+    boolean belongsTo(Member member, @Nullable Object[] row) {
+        return tree.route(key -> frame.evaluate(members.keys().get(key), row))
+                        instanceof Member found
+                && found.number() == member.number();
+    }
+
+    /// Whether an update takes the row out of its partition.
+    boolean moves(ByteSlice oldKey, @Nullable Object[] newRow) {
+        return tree.isPartitioned() && !belongsTo(tree.memberOf(oldKey), newRow);
+    }
+
+    QuorateException outsideOf(Member member, @Nullable Object[] row) {
+        return writerOf(member).outsidePartition(member.table().name(), stored(member, row));
+    }
+
+    /// A row that has left its partition arrives in no other.
+    void noteDeleted(ByteSlice key, @Nullable Object[] row) {
+        Member member = counted(key);
+        frame.run().checks().deleted(tableOf(member), stored(member, row));
+    }
+
+    Member route(@Nullable Object[] row) {
         root.checkConstraints(row);
         return switch (tree.route(key -> frame.evaluate(members.keys().get(key), row))) {
             case Member member -> member;
@@ -209,8 +232,12 @@ final class TreeWriter implements TableWriter {
         return writers.computeIfAbsent(member.number(), _ -> new RowWriter(tableOf(member), frame));
     }
 
-    /// The plan has the partitions for the values that its keys had before it ran. A setting may have changed them since.
     private PlanNode.ChangedTable tableOf(Member member) {
+        return tableOf(members, member, frame);
+    }
+
+    /// The plan has the partitions for the values that its keys had before it ran. A setting may have changed them since.
+    static PlanNode.ChangedTable tableOf(PlanNode.Members members, Member member, Frame frame) {
         PlanNode.ChangedTable table = members.tables().get(member.number());
         if (table == null) {
             throw new QuorateException(

@@ -1,114 +1,99 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.algebra.TableTree.Member;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.TriggerDescriptor.Timing;
+import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.constraint.TriggerQueue;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.sql.type.TypedDatum;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the rows of a table that has triggers, one at a time, so that each BEFORE trigger sees the earlier ones. AFTER
-/// triggers are queued until the statement's constraints are checked.
+/// Changes rows one at a time where there are triggers, so that each BEFORE trigger sees the earlier rows. AFTER triggers are
+/// queued until the statement's constraints are checked.
+///
+/// Statement triggers and transition tables are those of the table that the statement names. Row triggers are those of the
+/// partition or inheritor that has the row.
 public final class Triggers {
-    private final TableDescriptor table;
-    private final List<ColumnDescriptor> visible;
-    private final List<PlanNode.GeneratedColumn> generated;
+    private final PlanNode.ChangedTable changed;
+    private final Frame frame;
     private final TriggerHost host;
     private final TriggerQueue queue;
 
+    /// The positions of the columns that an update sets.
+    private final BitSet assigned = new BitSet();
+
+    /// The last first, which is the order of their AFTER STATEMENT triggers.
+    private final Deque<TriggerQueue.Change> begun = new ArrayDeque<>(3);
+
+    /// By the number of the member; 0 for a table without members. Looked up by key only.
+    private final Map<Integer, RowTriggers> rowTriggers = new HashMap<>(2);
+
     private Triggers(PlanNode.ChangedTable changed, TriggerHost host, Frame frame) {
-        table = changed.rows().table();
-        generated = changed.generated();
+        this.changed = changed;
         this.host = host;
-        visible = table.visibleColumns();
+        this.frame = frame;
         queue = frame.run().checks().triggers(frame.run().workspace());
     }
 
-    /// Null if the table has none.
+    /// Null if the table and its members have none.
     static @Nullable Triggers of(PlanNode.ChangedTable changed, Frame frame) {
-        TableDescriptor table = changed.rows().table();
-        if (table.triggers().isEmpty()
-                && (changed.members() == null
-                        || changed.stored().stream()
-                                .allMatch(each -> each.rows().table().triggers().isEmpty()))) {
+        PlanNode.Members members = changed.members();
+        if (changed.rows().table().triggers().isEmpty()
+                && (members == null || !members.tree().hasTriggers())) {
             return null;
         }
         TriggerHost host = (TriggerHost) frame.call();
-        if (!host.firesTriggers()) {
-            return null;
-        }
-        if (changed.members() != null) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "changing \""
-                                    + table.name()
-                                    + "\" together with its partitions or inheritors is not supported where one has triggers")
-                    .withHint("Name the partition, or use ONLY.");
-        }
-        return new Triggers(changed, host, frame);
+        return host.firesTriggers() ? new Triggers(changed, host, frame) : null;
     }
 
     /// For an INSERT that may get no row at all.
     public static void beginInsert(PlanNode.Insert insert, Frame frame) {
         Triggers triggers = of(insert.table(), frame);
         if (triggers != null) {
-            triggers.begin(Event.INSERT, Set.of());
+            triggers.begin(Event.INSERT);
+            triggers.end();
         }
     }
 
-    /// The ids of the columns that an update sets, with the generated ones that may change.
-    Set<Integer> columnsAt(int[] positions) {
-        Set<Integer> ids = new HashSet<>();
+    // Statements.
+
+    /// Notes columns that an update sets, before it begins.
+    void assigns(int[] positions) {
         for (int position : positions) {
-            ids.add(table.columns().get(position).id());
+            assigned.set(position);
         }
-        for (PlanNode.GeneratedColumn each : generated) {
-            ColumnDescriptor column = table.columns().get(each.position());
-            if (isWatched(column) && mayChange(each, positions)) {
-                ids.add(column.id());
-            }
-        }
-        return ids;
-    }
-
-    private boolean isWatched(ColumnDescriptor column) {
-        return table.triggers().stream()
-                .anyMatch(trigger -> trigger.columnIds().contains(column.id()));
-    }
-
-    /// A BEFORE trigger can change any column that it is generated from.
-    private boolean mayChange(PlanNode.GeneratedColumn column, int[] positions) {
-        return table.triggers().stream()
-                        .anyMatch(each ->
-                                each.isBefore()
-                                        && each.isForEachRow()
-                                        && each.events().contains(Event.UPDATE))
-                || Arrays.stream(positions).anyMatch(Exprs.slots(column.value().expr())::get);
     }
 
     /// Fires the BEFORE STATEMENT triggers, unless the statement has done so.
-    ///
-    /// @param columns see [#columnsAt]
-    void begin(Event event, Set<Integer> columns) {
-        TriggerQueue.Change change = new TriggerQueue.Change(table, event, columns);
-        if (queue.begin(change)) {
-            fireForStatement(change, true, host);
+    void begin(Event event) {
+        TableDescriptor table = changed.rows().table();
+        TriggerQueue.Change known = queue.find(table, event);
+        TriggerQueue.Change change = known != null ? known : queue.begin(table, event);
+        change.columns()
+                .addAll(RowTriggers.updatedColumns(changed, position -> position, assigned));
+        begun.push(change);
+        if (known == null) {
+            fireForStatement(change, Timing.BEFORE, host);
         }
+    }
+
+    /// Queues the AFTER STATEMENT triggers.
+    void end() {
+        begun.forEach(queue::end);
     }
 
     /// Once the statement's rows are written and checked.
@@ -116,17 +101,26 @@ public final class Triggers {
         // Duplicate keys and outdated rows are found here.
         frame.context().transaction().endStatement();
         TriggerHost host = (TriggerHost) frame.call();
-        queue.drain(host::fire);
-        queue.changes().forEach(change -> fireForStatement(change, false, host));
+        DeferredChecks later = frame.context().deferred();
+        queue.drain(
+                call -> {
+                    if (later != null && later.isDeferred(call.trigger())) {
+                        later.triggers().add(call);
+                    } else {
+                        host.fire(call);
+                    }
+                },
+                change -> fireForStatement(change, Timing.AFTER, host));
     }
 
     private static void fireForStatement(
-            TriggerQueue.Change change, boolean isBefore, TriggerHost host) {
+            TriggerQueue.Change change, Timing timing, TriggerHost host) {
         for (TriggerDescriptor trigger : change.table().triggers()) {
             if (!trigger.isForEachRow()
-                    && applies(trigger, isBefore, change.event(), change.columns())) {
-                TriggerCall call =
-                        new TriggerCall(change.table(), trigger, change.event(), null, null);
+                    && trigger.timing() == timing
+                    && RowTriggers.applies(
+                            trigger, change.event(), change.columns(), host.isReplica())) {
+                TriggerCall call = change.callOf(trigger);
                 if (host.holds(call)) {
                     host.fire(call);
                 }
@@ -134,33 +128,55 @@ public final class Triggers {
         }
     }
 
-    private static boolean applies(
-            TriggerDescriptor trigger, boolean isBefore, Event event, Set<Integer> columns) {
-        return trigger.isBefore() == isBefore
-                && trigger.firesOn(event)
-                && (event != Event.UPDATE
-                        || trigger.columnIds().isEmpty()
-                        || !Collections.disjoint(trigger.columnIds(), columns));
-    }
+    // Rows.
 
     /// Returns the row as it was written; null if a trigger skipped it.
     @Nullable Object @Nullable [] insert(TableWriter writer, @Nullable Object[] given) {
-        @Nullable Object[] row = beforeInsert(given);
+        @Nullable Object[] row = beforeInsert(writer, given);
         if (row != null) {
             writer.check(row);
-            writer.insert(writer.newKey(row), row);
-            afterInsert(row);
+            ByteSlice key = writer.newKey(row);
+            writer.insert(key, row);
+            afterInsert(key, row);
         }
         return row;
     }
 
-    /// Null if a trigger skips the row.
-    @Nullable Object @Nullable [] beforeInsert(@Nullable Object[] row) {
-        return before(Event.INSERT, Set.of(), null, row);
+    /// Null if a trigger skips the row. It cannot send the row to another partition.
+    @Nullable Object @Nullable [] beforeInsert(TableWriter writer, @Nullable Object[] given) {
+        if (!(writer instanceof TreeWriter tree)) {
+            return own().rewrite(Timing.BEFORE, null, given, (_, _) -> {});
+        }
+        Member member = tree.route(given);
+        @Nullable Object[] row =
+                of(member)
+                        .rewrite(
+                                Timing.BEFORE,
+                                null,
+                                given,
+                                (trigger, now) -> {
+                                    if (trigger.isClone() && !tree.belongsTo(member, now)) {
+                                        throw movedBy(trigger, member.table());
+                                    }
+                                });
+        if (row != null && !tree.belongsTo(member, row)) {
+            throw tree.outsideOf(member, row);
+        }
+        return row;
     }
 
-    void afterInsert(@Nullable Object[] row) {
-        after(Event.INSERT, Set.of(), null, row);
+    private static QuorateException movedBy(TriggerDescriptor trigger, TableDescriptor partition) {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "moving row to another partition during a BEFORE FOR EACH ROW trigger is not supported")
+                .withDetail(
+                        "Before executing trigger \"%s\", the row was to be in partition \"%s.%s\"."
+                                .formatted(trigger.name(), partition.schema(), partition.name()));
+    }
+
+    void afterInsert(ByteSlice key, @Nullable Object[] row) {
+        at(key).queueAfter(Event.INSERT, null, row);
+        capture(Event.INSERT, null, row);
     }
 
     /// A row as it was written, and its key.
@@ -171,90 +187,92 @@ public final class Triggers {
             TableWriter writer,
             ByteSlice key,
             @Nullable Object[] oldRow,
-            @Nullable Object[] given,
-            Set<Integer> columns) {
-        @Nullable Object[] row = before(Event.UPDATE, columns, oldRow, given);
+            @Nullable Object[] given) {
+        RowTriggers triggers = at(key);
+        @Nullable Object[] row = triggers.rewrite(Timing.BEFORE, oldRow, given, (_, _) -> {});
         if (row == null) {
             return null;
+        }
+        if (writer instanceof TreeWriter tree && tree.moves(key, row)) {
+            return move(tree, key, oldRow, row);
         }
         ByteSlice newKey = writer.checkUpdate(key, row);
         writer.checkViews(row);
         writer.removeOld(key, oldRow, newKey, row);
         writer.writeNew(key, oldRow, newKey, row);
-        after(Event.UPDATE, columns, oldRow, row);
+        triggers.queueAfter(Event.UPDATE, oldRow, row);
+        capture(Event.UPDATE, oldRow, row);
+        return new Updated(newKey, row);
+    }
+
+    /// For row triggers, a row that changes its partition is deleted and inserted. It stays deleted if a trigger skips the insert.
+    private @Nullable Updated move(
+            TreeWriter writer, ByteSlice key, @Nullable Object[] oldRow, @Nullable Object[] given) {
+        if (!at(key).allowDelete(Timing.BEFORE, oldRow)) {
+            return null;
+        }
+        writer.removeOld(key, oldRow, writer.route(given).prefix(), given);
+        at(key).queueAfter(Event.DELETE, oldRow, null);
+        @Nullable Object[] row = beforeInsert(writer, given);
+        if (row == null) {
+            writer.noteDeleted(key, oldRow);
+            capture(Event.UPDATE, oldRow, null);
+            return null;
+        }
+        ByteSlice newKey = writer.checkUpdate(key, row);
+        writer.checkViews(row);
+        writer.writeNew(key, oldRow, newKey, row);
+        at(newKey).queueAfter(Event.INSERT, null, row);
+        capture(Event.UPDATE, oldRow, row);
         return new Updated(newKey, row);
     }
 
     /// False if a trigger skipped the row.
     boolean delete(TableWriter writer, ByteSlice key, @Nullable Object[] row) {
-        for (TriggerDescriptor trigger : table.triggers()) {
-            if (trigger.isForEachRow() && applies(trigger, true, Event.DELETE, Set.of())) {
-                TriggerCall call =
-                        new TriggerCall(table, trigger, Event.DELETE, recordOf(row), null);
-                if (host.holds(call) && host.fire(call) == null) {
-                    return false;
-                }
-            }
+        RowTriggers triggers = at(key);
+        if (!triggers.allowDelete(Timing.BEFORE, row)) {
+            return false;
         }
         writer.delete(key, row);
-        after(Event.DELETE, Set.of(), row, null);
+        triggers.queueAfter(Event.DELETE, row, null);
+        capture(Event.DELETE, row, null);
         return true;
     }
 
-    /// The new row as the triggers leave it, in an array of its own; null if one skips it.
-    private @Nullable Object @Nullable [] before(
+    private void capture(
             Event event,
-            Set<Integer> columns,
-            @Nullable Object @Nullable [] oldRow,
-            @Nullable Object[] given) {
-        @Nullable Object[] row = given.clone();
-        for (int i = 0; i < visible.size(); i++) {
-            if (visible.get(i).isGenerated()) {
-                row[i] = null;
-            }
-        }
-        for (TriggerDescriptor trigger : table.triggers()) {
-            if (!trigger.isForEachRow() || !applies(trigger, true, event, columns)) {
-                continue;
-            }
-            TriggerCall call =
-                    new TriggerCall(table, trigger, event, recordOf(oldRow), recordOf(row));
-            if (host.holds(call)) {
-                if (!(host.fire(call) instanceof List<?> result)) {
-                    return null;
-                }
-                for (int i = 0; i < visible.size(); i++) {
-                    row[i] = ((TypedDatum) result.get(i)).value();
-                }
-            }
-        }
-        return row;
-    }
-
-    private void after(
-            Event event,
-            Set<Integer> columns,
             @Nullable Object @Nullable [] oldRow,
             @Nullable Object @Nullable [] newRow) {
-        for (TriggerDescriptor trigger : table.triggers()) {
-            if (trigger.isForEachRow() && applies(trigger, false, event, columns)) {
-                TriggerCall call =
-                        new TriggerCall(table, trigger, event, recordOf(oldRow), recordOf(newRow));
-                if (host.holds(call)) {
-                    queue.add(call);
-                }
+        for (TriggerQueue.Change change : begun) {
+            if (change.event() == event) {
+                change.capture(oldRow, newRow);
             }
         }
     }
 
-    private @Nullable List<TypedDatum> recordOf(@Nullable Object @Nullable [] row) {
-        if (row == null) {
-            return null;
-        }
-        List<TypedDatum> record = new ArrayList<>(visible.size());
-        for (ColumnDescriptor column : visible) {
-            record.add(new TypedDatum(column.name(), column.type(), row[record.size()]));
-        }
-        return record;
+    /// Those of a view, or of a table without members.
+    RowTriggers own() {
+        return rowTriggers.computeIfAbsent(
+                0, _ -> new RowTriggers(changed, position -> position, assigned, host, queue));
+    }
+
+    private RowTriggers at(ByteSlice key) {
+        PlanNode.Members members = changed.members();
+        return members == null ? own() : of(members.tree().memberOf(key));
+    }
+
+    private RowTriggers of(Member member) {
+        return rowTriggers.computeIfAbsent(
+                member.number(),
+                _ ->
+                        new RowTriggers(
+                                TreeWriter.tableOf(
+                                        Check.present(changed.members(), "it has members"),
+                                        member,
+                                        frame),
+                                member.slots()::get,
+                                assigned,
+                                host,
+                                queue));
     }
 }

@@ -12,7 +12,6 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Updates the rows of its input: the table's columns, the key, then what FROM adds.
@@ -36,10 +35,11 @@ public final class UpdateOperator extends ChangeOperator {
     @Override
     void change() {
         int width = node.table().rows().table().columns().size();
-        Triggers triggers = Triggers.of(node.table(), frame());
-        Set<Integer> columns = triggers == null ? Set.of() : triggers.columnsAt(node.positions());
+        Triggers triggers = triggersOf(node.table());
+
         if (triggers != null) {
-            triggers.begin(Event.UPDATE, columns);
+            triggers.assigns(node.positions());
+            triggers.begin(Event.UPDATE);
         }
         TableWriter writer = TableWriter.of(node.table(), frame());
         if (frame().run().goesRowByRow(node)) {
@@ -53,8 +53,9 @@ public final class UpdateOperator extends ChangeOperator {
                         @Nullable Object[] newRow =
                                 frame().context()
                                         .transaction()
-                                        .beforeStatement(() -> assigned(source, width));
-                        writeOne(source, newRow, writer, triggers, columns);
+                                        .beforeStatement(
+                                                () -> assigned(node, source, width, frame()));
+                        writeOne(source, newRow, writer, triggers);
                     });
             return;
         }
@@ -67,7 +68,7 @@ public final class UpdateOperator extends ChangeOperator {
         for (@Nullable Object[] source = sources.next(); source != null; source = sources.next()) {
             Cancellation.step();
             ByteSlice key = targets.keyOf(source);
-            @Nullable Object[] newRow = assigned(source, width);
+            @Nullable Object[] newRow = assigned(node, source, width, frame());
             // With triggers a row is checked when they are done with it.
             ByteSlice newKey = triggers == null ? check(writer, key, newRow) : key;
             changes.add(RowArrays.joined(source, RowArrays.joined(newRow, new Object[] {newKey})));
@@ -79,7 +80,7 @@ public final class UpdateOperator extends ChangeOperator {
         } else {
             for (@Nullable Object[] change : changes) {
                 Change each = changeOf(change, width);
-                writeOne(each.sourceRow(), each.newRow(), writer, triggers, columns);
+                writeOne(each.sourceRow(), each.newRow(), writer, triggers);
             }
         }
         changes.close();
@@ -90,8 +91,7 @@ public final class UpdateOperator extends ChangeOperator {
             @Nullable Object[] source,
             @Nullable Object[] newRow,
             TableWriter writer,
-            @Nullable Triggers triggers,
-            Set<Integer> columns) {
+            @Nullable Triggers triggers) {
         Cancellation.step();
         int width = newRow.length;
         ByteSlice key = key(source[width]);
@@ -105,7 +105,7 @@ public final class UpdateOperator extends ChangeOperator {
             writer.removeOld(key, oldRow, newKey, newRow);
             writer.writeNew(key, oldRow, newKey, newRow);
         } else {
-            Triggers.Updated updated = triggers.update(writer, key, oldRow, newRow, columns);
+            Triggers.Updated updated = triggers.update(writer, key, oldRow, newRow);
             if (updated == null) {
                 return;
             }
@@ -144,10 +144,11 @@ public final class UpdateOperator extends ChangeOperator {
         }
     }
 
-    private @Nullable Object[] assigned(@Nullable Object[] source, int width) {
+    static @Nullable Object[] assigned(
+            PlanNode.Update node, @Nullable Object[] source, int width, Frame frame) {
         @Nullable Object[] newRow = Arrays.copyOf(source, width);
         for (int i = 0; i < node.positions().length; i++) {
-            newRow[node.positions()[i]] = frame().evaluate(node.values().get(i), source);
+            newRow[node.positions()[i]] = frame.evaluate(node.values().get(i), source);
         }
         return newRow;
     }

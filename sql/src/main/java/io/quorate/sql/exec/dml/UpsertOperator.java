@@ -74,8 +74,6 @@ public final class UpsertOperator extends ChangeOperator {
     /// The size of the rows of the current batch.
     private long batchBytes;
 
-    private Set<Integer> updatedColumns = Set.of();
-
     /// The keys of the rows that this statement wrote.
     private final Set<ByteSlice> written = new HashSet<>();
 
@@ -97,12 +95,12 @@ public final class UpsertOperator extends ChangeOperator {
     @Override
     void change() {
         TableWriter writer = TableWriter.of(node.table(), frame());
-        triggers = Triggers.of(node.table(), frame());
+        triggers = triggersOf(node.table());
         if (triggers != null) {
-            triggers.begin(Event.INSERT, Set.of());
+            triggers.begin(Event.INSERT);
             if (conflict.updates()) {
-                updatedColumns = triggers.columnsAt(conflict.positions());
-                triggers.begin(Event.UPDATE, updatedColumns);
+                triggers.assigns(conflict.positions());
+                triggers.begin(Event.UPDATE);
             }
         }
         isRowByRow = triggers != null || frame().run().goesRowByRow(node);
@@ -117,7 +115,7 @@ public final class UpsertOperator extends ChangeOperator {
     private void propose(@Nullable Object[] given, List<Proposal> batch, TableWriter writer) {
         Cancellation.step();
         @Nullable Object[] row =
-                triggers == null ? writer.own(given) : triggers.beforeInsert(given);
+                triggers == null ? writer.own(given) : triggers.beforeInsert(writer, given);
         if (row == null) {
             return;
         }
@@ -277,7 +275,7 @@ public final class UpsertOperator extends ChangeOperator {
         writer.insert(proposal.key(), proposal.row(), absent);
         wrote(proposal.key(), proposal.arbiters());
         if (triggers != null) {
-            triggers.afterInsert(proposal.row());
+            triggers.afterInsert(proposal.key(), proposal.row());
         }
         changed(withXmax(proposal.row(), false));
     }
@@ -301,8 +299,7 @@ public final class UpsertOperator extends ChangeOperator {
         @Nullable Object[] newRow =
                 transaction.beforeStatement(() -> assigned(both, oldRow.length));
         if (triggers != null) {
-            Triggers.Updated updated =
-                    triggers.update(writer, oldKey, oldRow, newRow, updatedColumns);
+            Triggers.Updated updated = triggers.update(writer, oldKey, oldRow, newRow);
             if (updated != null) {
                 written.add(updated.key());
                 changed(withXmax(updated.row(), true));

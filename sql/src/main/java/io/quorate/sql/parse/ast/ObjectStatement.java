@@ -177,19 +177,32 @@ public sealed interface ObjectStatement extends Statement {
 
     /// @param events `insert`, `delete`, `update` or `truncate`
     /// @param columns of `UPDATE OF`
+    /// @param timing `before`, `after` or `instead_of`
+    /// @param constraint null unless it is a CONSTRAINT TRIGGER
     record CreateTrigger(
             boolean orReplace,
             Name name,
-            boolean isBefore,
+            String timing,
             List<String> events,
             List<Name> columns,
             QualifiedName table,
+            @Nullable TriggerConstraint constraint,
+            List<Transition> transitions,
             boolean isForEachRow,
             @Nullable Expression when,
             QualifiedName function,
             List<String> arguments,
             int position)
             implements ObjectStatement {}
+
+    record TriggerConstraint(
+            @Nullable QualifiedName from, Constraint.Deferral deferral, int position)
+            implements Node {}
+
+    /// An element of REFERENCING.
+    ///
+    /// @param isTable false for ROW
+    record Transition(boolean isNew, boolean isTable, Name name, int position) implements Node {}
 
     record RenameTrigger(Name name, QualifiedName table, Name newName, int position)
             implements ObjectStatement {}

@@ -8,6 +8,7 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.Portal.RowSink;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.bind.ProcedureCall;
 import io.quorate.sql.catalog.Schema;
@@ -22,6 +23,8 @@ import io.quorate.sql.nested.BodyRows;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.nested.TriggerCall;
+import io.quorate.sql.nested.TriggerScope;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.parse.ParsedStatement;
 import io.quorate.sql.parse.Parser;
@@ -34,6 +37,7 @@ import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.session.forward.ForwardReply.Result;
 import io.quorate.sql.session.portal.NamedPortal;
 import io.quorate.sql.session.portal.QueryPortal;
 import io.quorate.sql.session.portal.RowPortal;
@@ -91,6 +95,10 @@ final class Body implements BodyRunner {
     private @Nullable Runnable resumeCaller;
 
     private int subtransactions;
+
+    /// Null unless it is the call of a trigger that has transition tables.
+    private @Nullable TriggerCall trigger;
+
     private @Nullable Supplier<String> place;
 
     /// The statement or query of an expression that runs now.
@@ -188,7 +196,16 @@ final class Body implements BodyRunner {
     }
 
     private BodyPlan.Bound bind(BodyPlan plan, Schema schema, Variables variables) {
-        return plan.bind(bodies.planner(), schema, session.searchPath(), variables);
+        return plan.bind(bodies.planner(), schema, session.searchPath(), inScope(variables));
+    }
+
+    @Override
+    public void showTransitionTables(TriggerCall call) {
+        trigger = call;
+    }
+
+    private Variables inScope(Variables variables) {
+        return trigger == null ? variables : new TriggerScope(variables, trigger);
     }
 
     // Types.
@@ -428,7 +445,7 @@ final class Body implements BodyRunner {
             outcome =
                     bodies.planner()
                             .withVariables(
-                                    BodyRules.takesVariables(tree) ? variables : null,
+                                    BodyRules.takesVariables(tree) ? inScope(variables) : null,
                                     () -> portal.execute(rowsMax, counted));
         }
         if (StatementKinds.changesSchema(tree) || tree instanceof UtilityStatement.Rebuild) {
@@ -451,7 +468,7 @@ final class Body implements BodyRunner {
         }
         return bodies.planner()
                 .withVariables(
-                        BodyRules.takesVariables(tree) ? variables : null,
+                        BodyRules.takesVariables(tree) ? inScope(variables) : null,
                         () -> bodies.client().prepareUtility(statement.text(), tree));
     }
 
@@ -508,7 +525,9 @@ final class Body implements BodyRunner {
             if (!(portal instanceof QueryPortal query && query.isStable())) {
                 bodies.planner()
                         .withVariables(
-                                BodyRules.takesVariables(statement.tree()) ? variables : null,
+                                BodyRules.takesVariables(statement.tree())
+                                        ? inScope(variables)
+                                        : null,
                                 () -> {
                                     rows.materialize();
                                     return rows;

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -217,6 +218,8 @@ public final class CopyStatements {
         return switch (relation) {
             case TableDescriptor table -> table;
             case TablePart part -> part.table();
+            case ViewDescriptor view when view.hasInsteadTrigger(TriggerDescriptor.Event.INSERT) ->
+                    view.asTable();
             case ViewDescriptor _, SystemView _ ->
                     throw new QuorateException(
                             ErrorCode.WRONG_OBJECT_TYPE,
@@ -243,7 +246,8 @@ public final class CopyStatements {
             columns.add(column);
         }
         if (columns.isEmpty()) {
-            copied(named).forEach(column -> columns.add((ColumnDescriptor) column));
+            copied(named instanceof ViewDescriptor ? table : named)
+                    .forEach(column -> columns.add((ColumnDescriptor) column));
         }
         return columns;
     }

@@ -136,8 +136,11 @@ public final class PlanLocks {
                         }
                     });
         }
-        // A generated column may change with any other.
-        int[] changed = table.generated().isEmpty() ? assigned : null;
+        // A generated column may change with any other, and a trigger may set any.
+        int[] changed =
+                table.generated().isEmpty() && !table.rows().table().rewritesUpdates()
+                        ? assigned
+                        : null;
         for (TableKeys.Reference reference : table.keys().references()) {
             if (overlap(changed, reference.positions())) {
                 refers(reference);

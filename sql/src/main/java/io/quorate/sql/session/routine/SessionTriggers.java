@@ -25,6 +25,7 @@ public final class SessionTriggers {
 
     private @Nullable Schema boundIn;
     private int depth;
+    private @Nullable TriggerCall firing;
 
     public SessionTriggers(SessionScope session, SessionRoutines routines, Binder binder) {
         this.session = session;
@@ -60,11 +61,19 @@ public final class SessionTriggers {
 
     public @Nullable Object fire(TriggerCall call, Schema schema, RoutineHost host) {
         int outer = depth++;
+        TriggerCall outerCall = firing;
+        firing = call;
         try {
             return routines.callTrigger(host, schema, call);
         } finally {
             depth = outer;
+            firing = outerCall;
         }
+    }
+
+    /// The innermost; null if none runs.
+    public @Nullable TriggerCall firing() {
+        return firing;
     }
 
     /// `pg_trigger_depth()`.

@@ -5,7 +5,6 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -80,11 +79,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     }
 
     private static boolean mayRunStatements(CompiledPlan plan) {
-        boolean may = plan.callsVolatileRoutine();
-        for (TableDescriptor table : plan.physical().changedTables()) {
-            may |= !table.triggers().isEmpty();
-        }
-        return may;
+        return plan.callsVolatileRoutine() || plan.triggers().exist();
     }
 
     private HeldRows execute(CompiledPlan plan, ExecutionContext context) {

@@ -70,6 +70,16 @@ record StatementCalls(
     }
 
     @Override
+    public boolean isReplica() {
+        return session().settings().forStatements().isReplica();
+    }
+
+    @Override
+    public @Nullable TriggerCall firing() {
+        return functions.triggers().firing();
+    }
+
+    @Override
     public boolean holds(TriggerCall call) {
         return functions.triggers().holds(call, schema, this);
     }

@@ -16,8 +16,10 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.exec.constraint.DeferredTriggers;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Stages;
+import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.runner.Admission.Admitted;
 import io.quorate.sql.session.service.Workspaces;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -111,18 +114,13 @@ public final class StatementRunner {
                 standsAlone
                         && transactions.isFresh()
                         && !plan.contention().needsSessionTransaction()
+                        // Otherwise the whole statement would run in vain before a trigger writes.
+                        && !plan.triggers().likelyWrite()
                         && physical.changedTables().stream()
-                                .noneMatch(this::needsSessionTransaction);
+                                .noneMatch(transactions.temporary()::has);
         return retrying(
                 UndoLog.Scope.ROW_RETRY,
                 new ChangeAttempts(this, transactions, statement, commitsItself));
-    }
-
-    /// An AFTER trigger nearly always writes, and the whole statement would have run in vain by then.
-    private boolean needsSessionTransaction(TableDescriptor table) {
-        return transactions.temporary().has(table)
-                || (!table.triggers().isEmpty()
-                        && !table.triggers().stream().allMatch(TriggerDescriptor::isBefore));
     }
 
     /// Null if it locks rows and cannot do so as they are fetched.
@@ -218,7 +216,27 @@ public final class StatementRunner {
 
     /// Commits the session's transaction. False if it had failed, and so was rolled back.
     public boolean commit() {
-        return transactions.commit(() -> checkDeferred(DeferredChecker::checkAll));
+        return transactions.commit(() -> {
+            fireDeferred(_ -> true);
+            checkDeferred(DeferredChecker::checkAll);
+        });
+    }
+
+    /// Fires the deferred triggers that are due, unless they have been dropped.
+    public void fireDeferred(Predicate<TriggerDescriptor> isDue) {
+        DeferredTriggers triggers = transactions.deferred().triggers();
+        if (triggers.isEmpty()) {
+            return;
+        }
+        StatementContext parent = beginUtility();
+        triggers.fire(
+                isDue,
+                call -> {
+                    Schema schema = transactions.schema();
+                    if (schema.tableWithPart(call.trigger().oid()) != null) {
+                        ((TriggerHost) child(parent, schema).calls()).fire(call);
+                    }
+                });
     }
 
     /// Runs deferred checks, on newer snapshots while they meet newer rows.
@@ -265,7 +283,9 @@ public final class StatementRunner {
                 new Admission.TransactionSource() {
                     @Override
                     public Transaction open(Schema schema, CompiledPlan plan) {
-                        return transactions.beginLoad(schema, plan.physical().changedTables());
+                        return plan.triggers().exist()
+                                ? transactions.forStatement(schema)
+                                : transactions.beginLoad(schema, plan.physical().changedTables());
                     }
 
                     @Override

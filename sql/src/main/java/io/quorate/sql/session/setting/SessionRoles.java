@@ -46,6 +46,7 @@ public final class SessionRoles {
         users.put(login.name(), login.oid());
         settings.declare(USER, login.name(), input -> acceptUser(input.value()));
         settings.declare(ROLE, NONE, input -> acceptRole(input.value()));
+        settings.askForSuperuser(() -> principal().isSuperuser());
     }
 
     /// The role whose privileges count. The same object while neither the catalog nor a setting changes.

@@ -107,7 +107,7 @@ final class SettingCatalog {
         singleValue("default_with_oids", "off", bool());
         singleValue("password_encryption", "scram-sha-256", TEXT);
         singleValue("quote_all_identifiers", "off", bool());
-        singleValue("session_replication_role", "origin", TEXT);
+        applied(Settings.REPLICATION_ROLE, "origin", oneOf("origin", "replica", "local"));
         singleValue("standard_conforming_strings", "on", bool());
         singleValue("synchronous_commit", "on", bool());
         singleValue("transform_null_equals", "off", bool());

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -30,6 +31,8 @@ public final class Settings {
     public static final List<String> TRANSACTION_MODES =
             List.of("transaction_isolation", "transaction_read_only", "transaction_deferrable");
 
+    static final String REPLICATION_ROLE = "session_replication_role";
+
     /// Settings that concern the connection or its waits. A delegate has values of its own.
     private static final Set<String> OF_GATEWAY =
             Set.of(
@@ -39,6 +42,7 @@ public final class Settings {
                     "idle_session_timeout",
                     "lock_timeout",
                     "statement_timeout",
+                    REPLICATION_ROLE,
                     SessionRoles.ROLE,
                     SessionRoles.USER);
 
@@ -61,6 +65,7 @@ public final class Settings {
     private final Map<String, String> onCommit = new LinkedHashMap<>();
 
     private long version;
+    private BooleanSupplier isSuperuser = () -> false;
 
     private final Reservation memory;
 
@@ -116,6 +121,21 @@ public final class Settings {
         values.put(name, value);
     }
 
+    void askForSuperuser(BooleanSupplier answer) {
+        isSuperuser = answer;
+    }
+
+    /// Throws unless the current role may choose this value. Stored defaults need no check, since a role that may has stored them.
+    public void authorize(String name, String value) {
+        if (key(name).equals(REPLICATION_ROLE)
+                && !value.equalsIgnoreCase("origin")
+                && !isSuperuser.getAsBoolean()) {
+            throw new QuorateException(
+                    ErrorCode.INSUFFICIENT_PRIVILEGE,
+                    "permission denied to set parameter \"" + REPLICATION_ROLE + "\"");
+        }
+    }
+
     /// Changes a read-only setting that tells of the session's state.
     void report(String name, String value) {
         change(name, value);
@@ -148,6 +168,7 @@ public final class Settings {
             throw new QuorateException(
                     ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
         }
+        authorize(name, value);
         return accept(definition, value);
     }
 
@@ -184,6 +205,9 @@ public final class Settings {
             return;
         }
         String key = key(name);
+        if (value != null) {
+            authorize(name, value);
+        }
         String accepted = value == null ? resetValue(key) : accept(definition, value);
         if (phase == Phase.AFTER_FIRST_QUERY && !accepted.equals(values.get(key))) {
             checkLateChange(key, accepted);
@@ -197,6 +221,7 @@ public final class Settings {
     /// Runs work under a routine's SET clause, whose value was checked when the routine was defined. Afterwards the setting is
     /// as before, unless the work has changed it with a SET that is not LOCAL.
     public <T extends @Nullable Object> T during(String name, String value, Supplier<T> work) {
+        authorize(name, value);
         String key = key(define(name).name());
         String before = require(key);
         String atCommit = onCommit.get(key);

@@ -17,6 +17,7 @@ public record StatementSettings(
         LockMode lockMode,
         Isolation isolation,
         boolean isReadOnly,
+        boolean isReplica,
         ReadConsistency readConsistency,
         long stalenessMillisMax,
         boolean forwards) {
@@ -49,6 +50,7 @@ public record StatementSettings(
                     default -> Isolation.READ_COMMITTED;
                 },
                 value.apply("transaction_read_only").equals("on"),
+                value.apply(Settings.REPLICATION_ROLE).equals("replica"),
                 ReadConsistency.valueOf(value.apply("read_consistency").toUpperCase(Locale.ROOT)),
                 SettingCatalog.STALENESS.amount(value.apply("max_staleness")),
                 value.apply("statement_forwarding").equals("on"));

@@ -543,6 +543,7 @@ public final class TransactionState {
         Catalog now = schemas.catalog();
         return settings.forStatements().readConsistency() == ReadConsistency.LEADER
                 && snapshot == Snapshot.CURRENT
+                && !settings.forStatements().isReplica()
                 && !isInRoutine()
                 && !changesSchema()
                 && bound.catalog() == now
@@ -691,6 +692,8 @@ public final class TransactionState {
             if (open != null) {
                 listeners.forEach(TransactionListener::beforeCommit);
                 checkDeferred.run();
+                // A deferred trigger may have changed the schema.
+                own = changes;
                 temporary.beforeCommit();
                 if (own != null) {
                     own.beforeCommit();

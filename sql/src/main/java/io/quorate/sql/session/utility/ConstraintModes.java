@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -38,6 +39,7 @@ final class ConstraintModes {
             transactions.deferred().set(constraints, set.deferred());
         }
         if (!set.deferred()) {
+            runner.fireDeferred(trigger -> !transactions.deferred().isDeferred(trigger));
             runner.checkDeferred(DeferredChecker::checkImmediate);
         }
     }
@@ -76,6 +78,9 @@ final class ConstraintModes {
                 child.inheritance().links().stream()
                         .filter(link -> link.origin() == constraint)
                         .forEach(link -> all.add(link.oid()));
+                child.triggers().stream()
+                        .filter(clone -> clone.origin() == constraint)
+                        .forEach(clone -> all.add(clone.oid()));
             }
         }
         return all;
@@ -83,6 +88,13 @@ final class ConstraintModes {
 
     private static void addNamed(
             String name, TableDescriptor table, boolean deferred, List<Long> found) {
+        TriggerDescriptor trigger = table.trigger(name);
+        if (trigger != null && trigger.constraint() != null) {
+            if (deferred) {
+                requireDeferrable(trigger.deferral(), name);
+            }
+            found.add(trigger.oid());
+        }
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
             if (key.name().equals(name)) {
                 requireDeferrable(key.deferral(), name);

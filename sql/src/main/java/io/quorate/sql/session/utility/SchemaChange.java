@@ -161,7 +161,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     public void fireTruncate(TableDescriptor table, boolean isBefore) {
         for (TriggerDescriptor trigger : table.triggers()) {
             if (trigger.isBefore() == isBefore
-                    && trigger.firesOn(TriggerDescriptor.Event.TRUNCATE)) {
+                    && trigger.firesOn(
+                            TriggerDescriptor.Event.TRUNCATE,
+                            session.settings().forStatements().isReplica())) {
                 TriggerHost host =
                         (TriggerHost) runner.child(parent, transactions.schema()).calls();
                 TriggerCall call =

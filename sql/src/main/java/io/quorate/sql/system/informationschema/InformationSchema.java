@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.stored.Sources;
@@ -116,6 +117,15 @@ public final class InformationSchema {
     private RowSet.Row view(RowSet rows, ViewDescriptor view) {
         return view(rows, view.schema(), view.name())
                 .set("check_option", view.checkOption().name())
+                .setYesNo(
+                        "is_trigger_updatable",
+                        view.hasInsteadTrigger(TriggerDescriptor.Event.UPDATE))
+                .setYesNo(
+                        "is_trigger_deletable",
+                        view.hasInsteadTrigger(TriggerDescriptor.Event.DELETE))
+                .setYesNo(
+                        "is_trigger_insertable_into",
+                        view.hasInsteadTrigger(TriggerDescriptor.Event.INSERT))
                 .setYesNo("is_updatable", view.updatable())
                 .setYesNo("is_insertable_into", view.updatable());
     }

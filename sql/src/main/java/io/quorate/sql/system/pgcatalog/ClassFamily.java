@@ -77,6 +77,7 @@ public final class ClassFamily {
             relation(schema, rows, view.oid(), view.schema(), view.name(), "v")
                     .set("reloptions", options(view))
                     .set("relnatts", view.columns().size())
+                    .set("relhastriggers", !view.triggers().isEmpty())
                     .set("relhasrules", true)
                     .set("relreplident", "n");
         }

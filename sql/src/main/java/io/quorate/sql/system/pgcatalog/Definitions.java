@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.catalog.ViewDescriptor;
@@ -153,6 +154,13 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
 
     /// A constraint: a check or foreign key by its own oid, a key by that of its index.
     public @Nullable String constraint(long oid, boolean pretty) {
+        TableDescriptor owner = names.schema().tableWithPart(oid);
+        for (TriggerDescriptor trigger :
+                owner == null ? List.<TriggerDescriptor>of() : owner.triggers()) {
+            if (trigger.oid() == oid && trigger.constraint() != null) {
+                return "TRIGGER" + trigger.deferral().sql();
+            }
+        }
         OfTable<CheckDescriptor> check = names.objects().check(oid);
         if (check != null) {
             return "CHECK ("

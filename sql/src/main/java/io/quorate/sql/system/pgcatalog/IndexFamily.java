@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.system.view.Oids;
@@ -204,6 +205,14 @@ public final class IndexFamily {
                     .set("connoinherit", table.inheritance().noInherit().contains(check.oid()))
                     .set("convalidated", check.validated())
                     .set("conbin", check.expressionSql());
+        }
+        for (TriggerDescriptor trigger : table.triggers()) {
+            if (trigger.constraint() != null) {
+                constraint(schema, rows, listed, trigger.oid(), trigger.name(), "t")
+                        .set("connoinherit", true)
+                        .set("condeferrable", trigger.deferral().isDeferrable())
+                        .set("condeferred", trigger.deferral() == Deferral.INITIALLY_DEFERRED);
+            }
         }
         for (ForeignKeyDescriptor key : table.foreignKeys()) {
             foreignKey(schema, rows, listed, key);

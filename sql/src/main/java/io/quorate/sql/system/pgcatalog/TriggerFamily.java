@@ -3,6 +3,8 @@ package io.quorate.sql.system.pgcatalog;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.Deferral;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -11,6 +13,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.view.RowSet;
@@ -26,10 +29,11 @@ import org.jspecify.annotations.Nullable;
 
 /// `pg_trigger`, `information_schema.triggers` and `pg_get_triggerdef`.
 public final class TriggerFamily {
-    // The bits of `tgtype`. Those of the events follow.
+    // The bits of `tgtype`.
     private static final int ROW = 1;
     private static final int BEFORE = 2;
     private static final int FIRST_EVENT = 4;
+    private static final int INSTEAD = 64;
 
     private static final List<Event> EVENTS = List.of(Event.values());
 
@@ -49,16 +53,38 @@ public final class TriggerFamily {
                                 rows));
     }
 
+    private static List<TableDescriptor> withTriggers(Schema schema) {
+        return Stream.concat(
+                        schema.tables().stream().filter(table -> !table.triggers().isEmpty()),
+                        schema.views().stream()
+                                .filter(view -> !view.triggers().isEmpty())
+                                .map(ViewDescriptor::asTable))
+                .toList();
+    }
+
     private static void triggers(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : withTriggers(schema)) {
             for (TriggerDescriptor trigger : table.triggers()) {
-                int type = (trigger.isForEachRow() ? ROW : 0) | (trigger.isBefore() ? BEFORE : 0);
+                int type =
+                        (trigger.isForEachRow() ? ROW : 0)
+                                | switch (trigger.timing()) {
+                                    case AFTER -> 0;
+                                    case BEFORE -> BEFORE;
+                                    case INSTEAD_OF -> INSTEAD;
+                                };
                 for (Event event : trigger.events()) {
                     type |= FIRST_EVENT << EVENTS.indexOf(event);
                 }
                 rows.row()
                         .set("oid", trigger.oid())
                         .set("tgrelid", table.oid())
+                        .set("tgparentid", trigger.origin())
+                        .set("tgconstrrelid", trigger.referencedTable())
+                        .set("tgconstraint", trigger.constraint() == null ? 0 : trigger.oid())
+                        .set("tgdeferrable", trigger.deferral().isDeferrable())
+                        .set("tginitdeferred", trigger.deferral() == Deferral.INITIALLY_DEFERRED)
+                        .set("tgoldtable", trigger.oldTable())
+                        .set("tgnewtable", trigger.newTable())
                         .set("tgname", trigger.name())
                         .set("tgfoid", trigger.functionOid())
                         .set("tgtype", type)
@@ -93,8 +119,8 @@ public final class TriggerFamily {
             SystemView.SystemContext context, Definitions definitions, RowSet rows) {
         Principal reader = Principal.of(context);
         String database = context.schema().database().name();
-        for (TableDescriptor table : context.schema().tables()) {
-            if (table.triggers().isEmpty() || !mayChange(reader, Securable.of(table))) {
+        for (TableDescriptor table : withTriggers(context.schema())) {
+            if (!mayChange(reader, Securable.of(table))) {
                 continue;
             }
             Map<String, Integer> orders = new HashMap<>();
@@ -114,7 +140,9 @@ public final class TriggerFamily {
                             .set(
                                     "action_order",
                                     orders.merge(
-                                                    event + trigger.timing() + trigger.level(),
+                                                    event
+                                                            + trigger.timing().sql()
+                                                            + trigger.level(),
                                                     1,
                                                     Integer::sum)
                                             .intValue())
@@ -125,7 +153,9 @@ public final class TriggerFamily {
                                             : null)
                             .set("action_statement", action(definitions, trigger))
                             .set("action_orientation", trigger.level())
-                            .set("action_timing", trigger.timing());
+                            .set("action_timing", trigger.timing().sql())
+                            .set("action_reference_old_table", trigger.oldTable())
+                            .set("action_reference_new_table", trigger.newTable());
                 }
             }
         }
@@ -140,18 +170,21 @@ public final class TriggerFamily {
 
     /// Its CREATE TRIGGER; null for an oid of none.
     public static @Nullable String definition(Definitions definitions, long oid, boolean pretty) {
-        for (TableDescriptor table : definitions.names().schema().tables()) {
+        for (TableDescriptor table : withTriggers(definitions.names().schema())) {
             for (TriggerDescriptor trigger : table.triggers()) {
                 if (trigger.oid() == oid) {
                     String condition = condition(definitions, table, trigger, pretty);
-                    return "CREATE TRIGGER %s %s %s ON %s FOR EACH %s %s%s"
+                    return "CREATE %sTRIGGER %s %s %s ON %s %s%sFOR EACH %s %s%s"
                             .formatted(
+                                    trigger.constraint() == null ? "" : "CONSTRAINT ",
                                     Identifiers.quote(trigger.name()),
-                                    trigger.timing(),
+                                    trigger.timing().sql(),
                                     trigger.events().stream()
                                             .map(event -> event(event, trigger, table))
                                             .collect(Collectors.joining(" OR ")),
                                     definitions.tableName(table, pretty),
+                                    constraint(definitions, trigger),
+                                    referencing(trigger),
                                     trigger.level(),
                                     condition == null ? "" : "WHEN (" + condition + ") ",
                                     action(definitions, trigger));
@@ -159,6 +192,33 @@ public final class TriggerFamily {
             }
         }
         return null;
+    }
+
+    private static String constraint(Definitions definitions, TriggerDescriptor trigger) {
+        if (trigger.constraint() == null) {
+            return "";
+        }
+        Relation from = definitions.names().schema().relation(trigger.referencedTable());
+        TableDescriptor table =
+                from instanceof ViewDescriptor view
+                        ? view.asTable()
+                        : from instanceof TableDescriptor stored ? stored : null;
+        return (table == null ? "" : "FROM " + definitions.tableName(table, true) + " ")
+                + (trigger.deferral().isDeferrable() ? "" : "NOT ")
+                + "DEFERRABLE INITIALLY "
+                + (trigger.deferral() == Deferral.INITIALLY_DEFERRED ? "DEFERRED " : "IMMEDIATE ");
+    }
+
+    private static String referencing(TriggerDescriptor trigger) {
+        return trigger.hasTransitionTables()
+                ? "REFERENCING "
+                        + transition("OLD", trigger.oldTable())
+                        + transition("NEW", trigger.newTable())
+                : "";
+    }
+
+    private static String transition(String kind, @Nullable String name) {
+        return name == null ? "" : kind + " TABLE AS " + Identifiers.quote(name) + " ";
     }
 
     private static String event(Event event, TriggerDescriptor trigger, TableDescriptor table) {
