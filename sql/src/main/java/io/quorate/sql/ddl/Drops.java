@@ -84,6 +84,13 @@ final class Drops {
                         case SCHEMA -> findNamespace(name.last());
                         case TYPE, DOMAIN -> findType(name);
                         case EXTENSION -> findExtension(name.last());
+                        // The only rules are those that define views.
+                        case RULE -> {
+                            if (!statement.ifExists() || name.last().equals("_RETURN")) {
+                                throw DdlErrors.unsupported("DROP RULE", statement.position());
+                            }
+                            yield false;
+                        }
                         default ->
                                 throw DdlErrors.unsupported(
                                         "DROP " + statement.kind().sql(), statement.position());
