@@ -93,7 +93,7 @@ class ExternalProgramsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"sequelize, 10", "pg-boss, 22"})
+    @CsvSource({"sequelize, 10", "pg-boss, 22", "graphile-worker, 22"})
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void nodeLibrary(String library, int nodeVersion) throws Exception {
         Assumptions.assumeTrue(
