@@ -7,6 +7,7 @@ import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.cost.CostedPlan;
 import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.physical.PlanBuilder;
 import io.quorate.sql.optimize.range.AccessPath;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.range.TableRead;
@@ -21,15 +22,17 @@ import org.jspecify.annotations.Nullable;
 /// and statements without tables.
 final class FastPath {
     private final ScalarCompiler compiler;
+    private final boolean batchesLocks;
     private Cost cost = CostModel.pipelined(1);
 
-    private FastPath(ScalarCompiler compiler) {
+    private FastPath(ScalarCompiler compiler, boolean batchesLocks) {
+        this.batchesLocks = batchesLocks;
         this.compiler = compiler;
     }
 
     /// Null for any other query, of which nothing has been planned then.
-    static @Nullable CostedPlan plan(Rel query, ScalarCompiler compiler) {
-        FastPath path = new FastPath(compiler);
+    static @Nullable CostedPlan plan(Rel query, PlanBuilder builder) {
+        FastPath path = new FastPath(builder.compiler(), builder.batchesLocks());
         PlanNode plan = path.plan(query, Slots.all(query.types().size()));
         return plan == null ? null : new CostedPlan(plan, path.cost);
     }
@@ -59,7 +62,7 @@ final class FastPath {
                 PlanNode input = plan(lock.input(), Slots.all(lock.types().size()));
                 yield input == null
                         ? null
-                        : new PlanNode.LockRows(input, lock.targets(), input.rows());
+                        : new PlanNode.LockRows(input, lock.targets(), batchesLocks, input.rows());
             }
             case Rel.Limit limit -> limit(limit, wanted);
             default -> null;

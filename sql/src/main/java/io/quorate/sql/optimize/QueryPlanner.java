@@ -60,10 +60,15 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         this.statistics = statistics;
         this.rules = rules;
         this.rewriter = rewriter;
-        ScalarCompiler compiler = new ScalarCompiler(this);
+        ScalarCompiler compiler = new ScalarCompiler(this, rules.contains(PlannerRule.HASH_LISTS));
         RegionPushdown pushdown = new RegionPushdown(compiler, statistics);
         this.builder =
-                new PlanBuilder(compiler, pushdown, new Distribution(pushdown, stages), changes);
+                new PlanBuilder(
+                        compiler,
+                        pushdown,
+                        new Distribution(pushdown, stages),
+                        changes,
+                        rules.contains(PlannerRule.BATCH_LOCKS));
     }
 
     ScalarCompiler compiler() {
@@ -130,7 +135,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     private CostedPlan optimize(Rel bound, boolean firstRowOnly) {
         Rel query = QueryNormalizer.apply(expansion.apply(bound), rules);
         CostedPlan fast =
-                rules.contains(PlannerRule.FAST_PATH) ? FastPath.plan(query, compiler()) : null;
+                rules.contains(PlannerRule.FAST_PATH) ? FastPath.plan(query, builder) : null;
         if (fast != null) {
             return fast;
         }

@@ -387,7 +387,9 @@ public sealed interface PlanNode {
         }
     }
 
-    record LockRows(PlanNode input, List<LockTarget> targets, double rows) implements Single {}
+    /// @param batched whether rows that are certain to be read may be locked together
+    record LockRows(PlanNode input, List<LockTarget> targets, boolean batched, double rows)
+            implements Single {}
 
     /// @param conflict null without ON CONFLICT
     /// @param returning null without RETURNING

@@ -8,19 +8,26 @@ import java.util.List;
 public final class Scalar {
     private final Expr expr;
     private final List<Subplan> subplans;
+    private final boolean hashesLists;
 
-    public Scalar(Expr expr, List<Subplan> subplans) {
+    Scalar(Expr expr, List<Subplan> subplans, boolean hashesLists) {
+        this.hashesLists = hashesLists;
         this.expr = expr;
         this.subplans = List.copyOf(subplans);
     }
 
     /// @param expr has no subqueries
     public static Scalar of(Expr expr) {
-        return new Scalar(expr, List.of());
+        return new Scalar(expr, List.of(), true);
     }
 
     public Expr expr() {
         return expr;
+    }
+
+    /// Whether its long lists and arrays are searched by a hash table.
+    public boolean hashesLists() {
+        return hashesLists;
     }
 
     /// One for each subquery that can be evaluated, from left to right, and after those in its operands.

@@ -30,18 +30,20 @@ public final class ScalarCompiler {
     }
 
     private final SubqueryPlanner planner;
+    private final boolean hashesLists;
 
-    public ScalarCompiler(SubqueryPlanner planner) {
+    public ScalarCompiler(SubqueryPlanner planner, boolean hashesLists) {
+        this.hashesLists = hashesLists;
         this.planner = planner;
     }
 
     public Scalar compile(Expr expr) {
         if (!Exprs.containsSubquery(expr)) {
-            return Scalar.of(expr);
+            return new Scalar(expr, List.of(), hashesLists);
         }
         List<Subplan> subplans = new ArrayList<>();
         planSubqueries(expr, subplans);
-        return new Scalar(expr, subplans);
+        return new Scalar(expr, subplans, hashesLists);
     }
 
     public List<Scalar> compileAll(List<Expr> expressions) {

@@ -18,14 +18,16 @@ final class OrderQueries {
                     "SELECT a AS x, b::int AS y, c AS z FROM heap",
                     "SELECT a AS x, a AS y, c AS z FROM nothing");
 
+    private final long seed;
     private final Chance random;
 
-    private OrderQueries(Chance random) {
+    private OrderQueries(long seed, Chance random) {
+        this.seed = seed;
         this.random = random;
     }
 
     static Queries.Query query(long seed, long number) {
-        return new OrderQueries(new Chance(seed, number)).query();
+        return new OrderQueries(seed, new Chance(seed, number)).query();
     }
 
     private Queries.Query query() {
@@ -47,7 +49,7 @@ final class OrderQueries {
                                     + keys("x", "y", "z")
                                     + limit());
             case 3 -> unordered("SELECT x, y, %s, %s%s".formatted(condition(3), list(), from));
-            case 4 -> unordered(byRowKey());
+            case 4 -> random.in100(60) ? unordered(byRowKey()) : locking();
             case 5, 6, 7 -> window(from);
             case 8, 9, 10 -> join();
             default ->
@@ -231,6 +233,10 @@ final class OrderQueries {
 
     private String byRowKey() {
         String table = random.oneOf("keyed", "pairs", "indexed", "heap");
+        if (SampleTables.isPartitioned(seed, table)) {
+            // PostgreSQL's ctid is unique only within a partition.
+            table += "_1";
+        }
         String keys =
                 "SELECT ctid FROM %s WHERE a %s %d"
                         .formatted(table, random.oneOf("=", "<"), random.below(5));
@@ -243,6 +249,26 @@ final class OrderQueries {
                                         "ctid = ANY (ARRAY(%s)) AND c > 'a'",
                                         "NOT ctid IN (%s)")
                                 .formatted(keys));
+    }
+
+    private Queries.Query locking() {
+        String join =
+                random.oneOf(
+                        "",
+                        "",
+                        " JOIN indexed i ON i.a = t.y",
+                        " LEFT JOIN indexed i ON i.a = t.y");
+        return ordered(
+                "SELECT x, y FROM (%s) t%s WHERE %s ORDER BY %s%s FOR %s%s%s"
+                        .formatted(
+                                TABLES.getFirst(),
+                                join,
+                                condition(1),
+                                anyKeys(),
+                                limit(),
+                                random.oneOf("UPDATE", "SHARE"),
+                                join.contains("LEFT") || random.in100(50) ? " OF t" : "",
+                                random.oneOf("", " NOWAIT", " SKIP LOCKED")));
     }
 
     private String condition(int depth) {

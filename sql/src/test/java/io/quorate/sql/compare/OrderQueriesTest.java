@@ -32,7 +32,13 @@ class OrderQueriesTest {
                             "using ctid")) {
                 assertThat(plans).as(step).anyMatch(plan -> plan.contains(step));
             }
-            Map.of("enable_incremental_sort", "Incremental Sort", "enable_mergejoin", "Merge Cond")
+            Map.of(
+                            "enable_incremental_sort",
+                            "Incremental Sort",
+                            "enable_mergejoin",
+                            "Merge Cond",
+                            "enable_tidscan",
+                            "using ctid")
                     .forEach((setting, step) -> {
                         int number =
                                 IntStream.range(0, QUERIES)

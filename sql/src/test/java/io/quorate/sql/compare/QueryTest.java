@@ -2,6 +2,7 @@ package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.script.LoneNode;
 import java.io.IOException;
 import java.util.Optional;
@@ -36,7 +37,7 @@ class QueryTest {
             if (SEED % 2 == 0) {
                 queries.prepare("ANALYZE");
             }
-            RuleRotation rotation = new RuleRotation(node);
+            RuleRotation rotation = new RuleRotation(node, Statistics.ANALYZED);
             Comparison withoutRule = new Comparison(postgres, rotation);
             for (int i = FIRST; i < QUERIES && !queries.isFull(); i++) {
                 Queries.Query query = Queries.mixed(SEED, i);

@@ -14,10 +14,9 @@ final class RuleRotation implements Answer.Source {
     private int current;
 
     /// The node's tables must exist.
-    RuleRotation(LoneNode node) {
+    RuleRotation(LoneNode node, Statistics statistics) {
         for (PlannerRule rule : PlannerRule.values()) {
-            Planner planner =
-                    new Planner(Statistics.ANALYZED, EnumSet.complementOf(EnumSet.of(rule)));
+            Planner planner = new Planner(statistics, EnumSet.complementOf(EnumSet.of(rule)));
             engines.add(new QuorateSource(node.engine(planner)));
         }
     }

@@ -2,8 +2,10 @@ package io.quorate.sql.compare;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
-/// A few small tables with NULLs and duplicates, with keys and indexes and without.
+/// A few small tables with NULLs and duplicates, with keys and indexes and without. Half of the seeds partition some of
+/// them: 3 and 4, 7 and 8, and so on.
 public final class SampleTables {
     record Column(String name, Kind kind) {}
 
@@ -40,11 +42,84 @@ public final class SampleTables {
                     "CREATE INDEX indexed_f ON indexed (f) WHERE b > 2",
                     "CREATE TABLE nothing (a int, c text)");
 
+    /// The ways to partition each table: its key, and then the bound of each partition.
+    private static final Map<String, List<String>> PARTITIONINGS =
+            Map.of(
+                    "heap",
+                    List.of(
+                            "LIST (a); IN (1, 2, NULL); IN (3); DEFAULT",
+                            "RANGE (f); FROM ('2024-02-26') TO ('2024-02-28'); DEFAULT",
+                            "LIST (d); IN (true); IN (false, NULL)"),
+                    "keyed",
+                    List.of(
+                            "RANGE (id); FROM (4) TO (MAXVALUE); FROM (MINVALUE) TO (2); FROM (2) TO (4)",
+                            "HASH (id); WITH (MODULUS 2, REMAINDER 0); WITH (MODULUS 2, REMAINDER 1)"),
+                    "pairs",
+                    List.of(
+                            "RANGE (a, c); FROM (MINVALUE, MINVALUE) TO (2, 'y'); FROM (2, 'y') TO (MAXVALUE, MAXVALUE)",
+                            "LIST (c); IN ('x', 'a'); DEFAULT"),
+                    "indexed",
+                    List.of("RANGE (a); FROM (1) TO (3); FROM (3) TO (7); DEFAULT"),
+                    "nothing",
+                    List.of("LIST (a)", "LIST (c); IN ('x'); DEFAULT"));
+
     private SampleTables() {}
+
+    static boolean isPartitioned(long seed, String table) {
+        return (seed - 1 & 2) != 0 && new Chance(seed, table.hashCode()).in100(65);
+    }
+
+    /// The tables that have rows of their own.
+    public static List<String> storedTables(long seed) {
+        List<String> names = new ArrayList<>();
+        for (Table table : ALL) {
+            List<String> partitioning = partitioning(seed, table.name());
+            if (partitioning.isEmpty()) {
+                names.add(table.name());
+            }
+            for (int i = 1; i < partitioning.size(); i++) {
+                names.add(table.name() + "_" + i);
+            }
+        }
+        return names;
+    }
+
+    /// Empty for a plain table.
+    private static List<String> partitioning(long seed, String table) {
+        return isPartitioned(seed, table)
+                ? List.of(
+                        new Chance(seed, table.hashCode() + 1L)
+                                .oneOf(PARTITIONINGS.get(table))
+                                .split("; "))
+                : List.of();
+    }
+
+    private static List<String> definitions(long seed) {
+        List<String> statements = new ArrayList<>();
+        for (String definition : DEFINITIONS) {
+            String name = definition.split(" ", 4)[2];
+            List<String> partitioning =
+                    definition.startsWith("CREATE TABLE") ? partitioning(seed, name) : List.of();
+            statements.add(
+                    partitioning.isEmpty()
+                            ? definition
+                            : definition + " PARTITION BY " + partitioning.getFirst());
+            for (int i = 1; i < partitioning.size(); i++) {
+                String bound = partitioning.get(i);
+                statements.add(
+                        "CREATE TABLE %1$s_%2$d PARTITION OF %1$s %3$s"
+                                .formatted(
+                                        name,
+                                        i,
+                                        bound.equals("DEFAULT") ? bound : "FOR VALUES " + bound));
+            }
+        }
+        return statements;
+    }
 
     /// Everything that makes the tables and fills them.
     public static List<String> statements(long seed) {
-        List<String> statements = new ArrayList<>(DEFINITIONS);
+        List<String> statements = definitions(seed);
         Chance chance = new Chance(seed, -1);
         for (int i = 0; i < 14; i++) {
             statements.add(

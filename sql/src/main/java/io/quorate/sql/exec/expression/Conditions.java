@@ -98,10 +98,6 @@ final class Conditions {
     }
 
     static Evaluator inList(Expr.InList expr, Evaluator[] children) {
-        Evaluator hashed = HashedLists.inList(expr, children);
-        if (hashed != null) {
-            return hashed;
-        }
         Implementation implementation = expr.equality().implementation();
         boolean negated = expr.negated();
         // A list that reads no column is evaluated whole, like an array, even after a match.
@@ -130,10 +126,6 @@ final class Conditions {
     }
 
     static Evaluator quantifiedArray(Expr.QuantifiedArray expr, Evaluator left, Evaluator array) {
-        Evaluator hashed = HashedLists.quantifiedArray(expr, left, array);
-        if (hashed != null) {
-            return hashed;
-        }
         return (frame, row) -> {
             Object operand = left.evaluate(frame, row);
             return array.evaluate(frame, row) instanceof SqlArray elements

@@ -29,20 +29,22 @@ public final class ExpressionCompiler {
     /// Those of the expression that no subquery has taken yet, last first.
     private final List<Subplan> subplans;
 
-    private ExpressionCompiler(List<Subplan> subplans) {
+    private final boolean hashesLists;
+
+    private ExpressionCompiler(List<Subplan> subplans, boolean hashesLists) {
+        this.hashesLists = hashesLists;
         this.subplans = subplans;
     }
 
     public static Evaluator evaluatorOf(Scalar scalar) {
-        return scalar.subplans().isEmpty()
-                ? evaluatorOf(scalar.expr())
-                : new ExpressionCompiler(new ArrayList<>(scalar.subplans().reversed()))
-                        .compile(scalar.expr());
+        return new ExpressionCompiler(
+                        new ArrayList<>(scalar.subplans().reversed()), scalar.hashesLists())
+                .compile(scalar.expr());
     }
 
     /// @param expr has no subqueries
     public static Evaluator evaluatorOf(Expr expr) {
-        return new ExpressionCompiler(List.of()).compile(expr);
+        return new ExpressionCompiler(List.of(), true).compile(expr);
     }
 
     private Evaluator compile(Expr expr) {
@@ -100,10 +102,8 @@ public final class ExpressionCompiler {
                             compile(distinct.right()),
                             distinct.negated());
             case Expr.InList list when Certainty.isNull(list) -> nullOf(list);
-            case Expr.InList list -> Conditions.inList(list, compileAll(list.children()));
-            case Expr.QuantifiedArray quantified ->
-                    Conditions.quantifiedArray(
-                            quantified, compile(quantified.left()), compile(quantified.array()));
+            case Expr.InList list -> inList(list);
+            case Expr.QuantifiedArray quantified -> quantifiedArray(quantified);
             case Expr.RowCompare compare ->
                     Conditions.rowCompare(compare, compileAll(compare.children()));
             case Expr.Case branches -> branches(compileAll(branches.children()));
@@ -143,8 +143,21 @@ public final class ExpressionCompiler {
         };
     }
 
+    private Evaluator inList(Expr.InList list) {
+        Evaluator[] children = compileAll(list.children());
+        Evaluator hashed = hashesLists ? HashedLists.inList(list, children) : null;
+        return hashed != null ? hashed : Conditions.inList(list, children);
+    }
+
+    private Evaluator quantifiedArray(Expr.QuantifiedArray expr) {
+        Evaluator left = compile(expr.left());
+        Evaluator array = compile(expr.array());
+        Evaluator hashed = hashesLists ? HashedLists.quantifiedArray(expr, left, array) : null;
+        return hashed != null ? hashed : Conditions.quantifiedArray(expr, left, array);
+    }
+
     private Evaluator or(Expr.Or or) {
-        EqualityList list = EqualityList.of(or);
+        EqualityList list = hashesLists ? EqualityList.of(or) : null;
         if (list == null) {
             return Conditions.or(compileAll(or.children()));
         }

@@ -85,6 +85,7 @@ public final class PlanCompiler {
         int routineCallsBefore = routineCalls;
         demands.forEachPart(node, demand, this::node);
         if (node instanceof PlanNode.LockRows lock
+                && lock.batched()
                 && demand != Demands.Demand.UNKNOWN
                 && effects == effectsBefore) {
             batching.addLocksAhead(lock);

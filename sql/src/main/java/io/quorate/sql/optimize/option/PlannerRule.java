@@ -50,6 +50,8 @@ public enum PlannerRule {
     BATCHED_JOIN,
     /// Tables are read by an index.
     INDEX_ACCESS,
+    /// Rows are read by their `ctid`.
+    ROW_KEY_ACCESS,
     /// ORDER BY, min and max use the order of an index.
     INDEX_ORDER,
     /// The distinct keys of a small IN or EXISTS subquery are looked up in the outer table.
@@ -64,6 +66,10 @@ public enum PlannerRule {
     POSTPONE_SUBQUERIES,
     /// A sort below a LIMIT keeps only the rows that will be asked for.
     TOP_ROWS,
+    /// The gateway looks values up in a hash table of a long list or array.
+    HASH_LISTS,
+    /// FOR UPDATE locks rows in batches.
+    BATCH_LOCKS,
     /// Filters, groups and limits are computed by the regions that hold the rows.
     REGION_WORK
 }

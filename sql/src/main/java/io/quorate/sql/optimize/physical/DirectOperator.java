@@ -85,7 +85,8 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
                             operation.types(),
                             rows);
             case Rel.LockRows lock ->
-                    new PlanNode.LockRows(inputs.getFirst(), lock.targets(), rows);
+                    new PlanNode.LockRows(
+                            inputs.getFirst(), lock.targets(), builder.batchesLocks(), rows);
             case Rel.With with -> with(with, inputs);
             case Rel.CommonScan scan -> new PlanNode.CommonScan(scan.id(), scan.name(), rows);
             case Rel.Recursive recursive ->

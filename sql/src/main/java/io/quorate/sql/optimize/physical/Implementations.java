@@ -102,6 +102,9 @@ public final class Implementations {
         boolean byKey = false;
         if (uses(PlannerRule.INDEX_ACCESS)) {
             for (AccessPath path : scan.read().paths()) {
+                if (path.isByRowKey() && !uses(PlannerRule.ROW_KEY_ACCESS)) {
+                    continue;
+                }
                 if (mayNeedOrder || path.isConstrained()) {
                     operators.add(new IndexScan(scan, path));
                 }

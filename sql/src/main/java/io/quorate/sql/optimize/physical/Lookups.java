@@ -39,7 +39,10 @@ final class Lookups implements InputCosts {
             return List.of();
         }
         if (Nodes.logical(inner) instanceof LogicalScan) {
-            return IndexLookup.all(inner, outerWidth, conjuncts);
+            return IndexLookup.all(inner, outerWidth, conjuncts).stream()
+                    .filter(each ->
+                            rules.contains(PlannerRule.ROW_KEY_ACCESS) || !each.path().isByRowKey())
+                    .toList();
         }
         // Join ordering has already compared such a side with lookups into its inputs.
         boolean isCandidate =

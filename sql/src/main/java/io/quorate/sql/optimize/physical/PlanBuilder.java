@@ -17,7 +17,8 @@ public record PlanBuilder(
         ScalarCompiler compiler,
         RegionPushdown pushdown,
         Distribution distribution,
-        Function<BoundStatement, PlanNode> changes) {
+        Function<BoundStatement, PlanNode> changes,
+        boolean batchesLocks) {
     /// The plan as the input of an operator that adapts to its column order.
     PlanNode asIs(PlanOutput output) {
         return distribution.spread(output.node());

@@ -60,6 +60,11 @@ public final class AccessPath {
         return index;
     }
 
+    /// Whether it reads rows by their `ctid`.
+    public boolean isByRowKey() {
+        return spans.stream().anyMatch(Span::byRowKey);
+    }
+
     /// The conjuncts that narrow the scan.
     public List<Expr> conditions() {
         return conditions;

@@ -24,7 +24,9 @@ public final class DerivedSettings {
                     "enable_incremental_sort",
                     PlannerRule.INCREMENTAL_SORT,
                     "enable_mergejoin",
-                    PlannerRule.MERGE_JOIN);
+                    PlannerRule.MERGE_JOIN,
+                    "enable_tidscan",
+                    PlannerRule.ROW_KEY_ACCESS);
 
     private final Settings settings;
     private final BiFunction<Schema, List<String>, ObjectNames> names;

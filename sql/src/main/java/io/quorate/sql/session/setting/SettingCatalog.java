@@ -77,6 +77,7 @@ final class SettingCatalog {
         applied("distributed_queries", "auto", oneOf("auto", "on", "off"));
         applied("enable_incremental_sort", "on", bool());
         applied("enable_mergejoin", "on", bool());
+        applied("enable_tidscan", "on", bool());
         applied("extra_float_digits", "1", SettingCatalog::floatDigits);
         applied("idle_in_transaction_session_timeout", "0", TIMEOUT);
         applied("idle_session_timeout", "0", TIMEOUT);

@@ -15,17 +15,17 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Generated queries on three nodes, over tables and indexes that are split at random, answer as in
-/// PostgreSQL. Even seeds analyze the tables.
+/// PostgreSQL. Even seeds analyze the tables, and a quarter of the queries run on all nodes where they can.
 final class SplitTablesTest {
     private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
-    private static final long SEED = Long.getLong("quorate.seed", 2);
+    private static final long SEED = Long.getLong("quorate.seed", 4);
+    private static final int SEEDS = Integer.getInteger("quorate.seeds", 1);
     private static final int QUERIES =
             Integer.getInteger(
                     "quorate.queries", Boolean.getBoolean("quorate.full") ? 20_000 : 200);
@@ -51,20 +51,32 @@ final class SplitTablesTest {
                                         InetAddress.getLoopbackAddress(),
                                         cluster.listen(HOST, 0, true).getLast()),
                                 QuorateSql.DATABASE)) {
-            Comparison comparison = new Comparison(postgres, quorate);
-            SampleTables.statements(SEED).forEach(comparison::prepare);
-            for (String table : List.of("heap", "keyed", "pairs", "indexed")) {
-                String split = "ALTER TABLE %s SPLIT AT RANDOM 2 SEED %d".formatted(table, SEED);
-                assertThat(quorate.ask(split)).isInstanceOf(Answer.Rows.class);
+            for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+                compare(seed, postgres, quorate);
             }
-            if (SEED % 2 == 0) {
-                comparison.prepare("ANALYZE");
-            }
-            for (int i = 0; i < QUERIES && !comparison.isFull(); i++) {
-                Queries.Query query = Queries.mixed(SEED, i);
-                comparison.compare(i, query.sql(), query.judge());
-            }
-            assertThat(comparison.finish()).isEmpty();
         }
+    }
+
+    private static void compare(
+            long seed, PostgresConnection postgres, PostgresConnection quorate) {
+        Comparison comparison = new Comparison(postgres, quorate);
+        comparison.prepare("DROP TABLE IF EXISTS heap, keyed, pairs, indexed, nothing");
+        SampleTables.statements(seed).forEach(comparison::prepare);
+        for (String table : SampleTables.storedTables(seed)) {
+            String split = "ALTER TABLE %s SPLIT AT RANDOM 2 SEED %d".formatted(table, seed);
+            assertThat(quorate.ask(split)).isInstanceOf(Answer.Rows.class);
+        }
+        if (seed % 2 == 0) {
+            comparison.prepare("ANALYZE");
+        }
+        for (int i = 0; i < QUERIES && !comparison.isFull(); i++) {
+            Queries.Query query = Queries.mixed(seed, i);
+            if (i % 50 == 0) {
+                String stages = "SET distributed_queries = " + (i % 200 == 150 ? "on" : "auto");
+                assertThat(quorate.ask(stages)).isInstanceOf(Answer.Rows.class);
+            }
+            comparison.compare(i, query.sql(), query.judge());
+        }
+        assertThat(comparison.finish()).as("-Dquorate.seed=" + seed).isEmpty();
     }
 }
