@@ -117,10 +117,12 @@ final class JoinTreeQueries {
                                     + random.oneOf("1, 2", "ROLLUP (1, 2)");
                     case 4 -> "SELECT DISTINCT %1$s, %2$s %3$s";
                     case 5 -> "SELECT DISTINCT ON (1) %1$s, %2$s %3$s ORDER BY 1, 2";
+                    // Without the sum, PostgreSQL 15 may drop rows where the count is compared with
+                    // an outer value.
                     case 6 ->
                             "SELECT %1$s, count(*) OVER (PARTITION BY "
                                     + random.oneOf("%1$s", "%1$s", "%2$s")
-                                    + ") %3$s";
+                                    + ") + 0 %3$s";
                     case 7 ->
                             "SELECT %1$s, %2$s %3$s ORDER BY 1, 2 "
                                     + random.oneOf("LIMIT 7", "OFFSET 2");
