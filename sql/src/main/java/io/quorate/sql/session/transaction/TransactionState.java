@@ -176,6 +176,7 @@ public final class TransactionState {
                         changes.rollbackTo(mark);
                     }
                 });
+        undo.register(savepoint, guard::markWritten, guard::restoreWritten);
         undo.register(savepoint, locks::mark, locks::rollbackTo);
         undo.register(
                 Set.of(UndoLog.Scope.ROW_RETRY, UndoLog.Scope.SCHEMA_RETRY),

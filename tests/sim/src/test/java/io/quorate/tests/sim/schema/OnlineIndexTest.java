@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Promise;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,26 @@ class OnlineIndexTest {
         assertThat(c.query("ADMIN CHECK TABLE t; " + VALIDITY)).isEqualTo("true");
         assertThat(c.query("INSERT INTO t VALUES (6, 5)")).isEqualTo("ERROR 23505");
         assertThat(c.query("SELECT * FROM pg_stat_progress_create_index")).isEmpty();
+    }
+
+    @Test
+    void aWriteThatWasRolledBackDoesNotFailItsTransaction() {
+        a.run(
+                "CREATE TABLE kept (n int); CREATE PROCEDURE undone() LANGUAGE plpgsql AS"
+                        + " $$BEGIN INSERT INTO t VALUES (1, 1);EXCEPTION WHEN unique_violation THEN NULL;END$$");
+        for (String undone :
+                List.of(
+                        "SAVEPOINT s; INSERT INTO t VALUES (3, 3); ROLLBACK TO s",
+                        "CALL undone()")) {
+            for (String change :
+                    List.of("CREATE INDEX CONCURRENTLY ON t (v)", "CREATE INDEX ON t (v)")) {
+                a.run("BEGIN; INSERT INTO kept VALUES (1); " + undone);
+                assertThat(cluster.promptly(b.start(change))).isEmpty();
+                a.run("UPDATE t SET v = v + 1; COMMIT; ADMIN CHECK TABLE t");
+            }
+        }
+
+        assertThat(c.query("SELECT count(*) FROM kept")).isEqualTo("4");
     }
 
     @Test
