@@ -97,6 +97,6 @@ class JoinTreesTest {
                                         List.of(
                                                 10, 10, 1_000, 1_000, 1_000, 20_000, 20_000,
                                                 5_000_000));
-        return new QuorateSource(node.engine(new Planner(sizes, rules)));
+        return QuorateSource.withoutStages(node.engine(new Planner(sizes, rules)));
     }
 }

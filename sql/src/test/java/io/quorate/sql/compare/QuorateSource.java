@@ -1,5 +1,7 @@
 package io.quorate.sql.compare;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.QuorateSql;
@@ -19,6 +21,13 @@ final class QuorateSource implements Answer.Source {
 
     QuorateSource(QuorateSql engine) {
         session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
+    }
+
+    /// For a planner that is told of large tables. A [LoneNode] has no regions for stages to read.
+    static QuorateSource withoutStages(QuorateSql engine) {
+        QuorateSource source = new QuorateSource(engine);
+        assertThat(source.ask("SET distributed_queries = off")).isInstanceOf(Answer.Rows.class);
+        return source;
     }
 
     /// An engine over an empty database.

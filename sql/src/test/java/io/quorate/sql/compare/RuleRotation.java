@@ -17,7 +17,7 @@ final class RuleRotation implements Answer.Source {
     RuleRotation(LoneNode node, Statistics statistics) {
         for (PlannerRule rule : PlannerRule.values()) {
             Planner planner = new Planner(statistics, EnumSet.complementOf(EnumSet.of(rule)));
-            engines.add(new QuorateSource(node.engine(planner)));
+            engines.add(QuorateSource.withoutStages(node.engine(planner)));
         }
     }
 
