@@ -38,6 +38,7 @@ import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.internal.FreshCommit;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
+import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.replica.Deadline;
 import io.quorate.region.replica.DeferredProposals;
 import io.quorate.region.replica.MergedReplicas;
@@ -153,6 +154,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         programs,
                         columnCache,
                         rowCache,
+                        new RecordTimes.Table(),
                         ReplicaMetrics.of(env.metrics()),
                         new ComingAndGoing(),
                         flushLoop,

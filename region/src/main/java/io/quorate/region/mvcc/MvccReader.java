@@ -30,6 +30,13 @@ public final class MvccReader implements AutoCloseable {
     private @Nullable KeyCursor writes;
     private @Nullable Newest lastNewest;
     private Map<ByteSlice, KeyHead> heads = Map.of();
+    private CachedRows.@Nullable Reader headCache;
+    private @Nullable RecordTimes times;
+
+    /// The last key whose locks were searched, and those locks: its head may be read next.
+    private @Nullable ByteSlice lastLocked;
+
+    private @Nullable ByteSlice lastLocks;
 
     /// Keys whose locks were read together, and those locks; the next one asked for is at `expectedAt`.
     private List<ByteSlice> expected = List.of();
@@ -61,25 +68,41 @@ public final class MvccReader implements AutoCloseable {
         return start.isBefore(retention.collected());
     }
 
-    /// Announces the keys of a command. The heads of a few are taken from the cache, or read and offered to it.
+    /// Announces the keys of a command. The heads of a few are taken from the cache, or offered to it once they are read.
     ///
     /// @param cache taken before the snapshot
-    public void expect(List<ByteSlice> keys, CachedRows.Reader cache) {
+    public void expect(List<ByteSlice> keys, CachedRows.Reader cache, RecordTimes recordTimes) {
+        times = recordTimes;
         if (keys.size() > CACHED_KEYS_MAX) {
             expectLocksOf(keys);
             return;
         }
-        Map<ByteSlice, KeyHead> found = HashMap.newHashMap(keys.size());
+        headCache = cache;
+        heads = HashMap.newHashMap(keys.size());
         for (ByteSlice key : keys) {
             ByteSlice head = cache.get(key);
             // A command may go on to older records, so the head has to be the snapshot's.
-            found.put(
-                    key,
-                    head != null && cache.isCurrent()
-                            ? KeyHead.decode(head)
-                            : loadHead(key, cache));
+            if (head != null && cache.isCurrent()) {
+                heads.put(key, KeyHead.decode(head));
+            }
         }
-        heads = found;
+    }
+
+    /// Null unless a few keys were announced.
+    private @Nullable KeyHead head(ByteSlice key) {
+        KeyHead head = heads.get(key);
+        if (head == null && headCache != null) {
+            head = loadHead(key, headCache);
+            heads.put(key, head);
+        }
+        return head;
+    }
+
+    /// An upper bound on the timestamps of the key's records, found without a search.
+    private Timestamp bound(ByteSlice key) {
+        return times == null || heads.containsKey(key)
+                ? Timestamp.MAX
+                : times.bound(VersionKey.prefix(key));
     }
 
     /// Announces that the locks of these keys will be asked for, in that order: they are read together.
@@ -110,7 +133,14 @@ public final class MvccReader implements AutoCloseable {
             return head.locks();
         }
         boolean isExpected = expectedAt < expected.size() && expected.get(expectedAt).equals(key);
-        return isExpected ? expectedLocks.get(expectedAt++) : snapshot.get(Family.LOCK, key);
+        if (isExpected) {
+            return expectedLocks.get(expectedAt++);
+        }
+        if (!key.equals(lastLocked)) {
+            lastLocks = snapshot.get(Family.LOCK, key);
+            lastLocked = key;
+        }
+        return lastLocks;
     }
 
     /// Where the leader keeps pessimistic locks; only for who may write.
@@ -151,7 +181,7 @@ public final class MvccReader implements AutoCloseable {
 
     /// The value visible at `read`, locks aside.
     public @Nullable ByteSlice valueAt(ByteSlice key, Timestamp read) {
-        KeyHead head = heads.get(key);
+        KeyHead head = head(key);
         Seen seen = head == null ? null : head.versionAt(read);
         if (seen != null) {
             return seen.value();
@@ -178,7 +208,7 @@ public final class MvccReader implements AutoCloseable {
 
     /// The newest value, locks aside.
     public @Nullable ByteSlice newestValue(ByteSlice key) {
-        if (heads.containsKey(key)) {
+        if (head(key) != null) {
             return valueAt(key, Timestamp.MAX);
         }
         Newest newest = newest(key);
@@ -195,6 +225,9 @@ public final class MvccReader implements AutoCloseable {
     /// The newest commit after `floor`, of a mere lock too, that conflicts with a mode. A put conflicts with
     /// KEY SHARE only if the key had no value at `floor`.
     public @Nullable Version conflictAfter(ByteSlice key, Timestamp floor, RowLock mode) {
+        if (!bound(key).isAfter(floor)) {
+            return null;
+        }
         Newest newest = newest(key);
         if (newest.version() == null || !newest.version().at().isAfter(floor)) {
             return null;
@@ -225,6 +258,9 @@ public final class MvccReader implements AutoCloseable {
 
     /// The record that stands at exactly that timestamp.
     public @Nullable WriteRecord recordAt(ByteSlice key, Timestamp at) {
+        if (bound(key).isBefore(at)) {
+            return null;
+        }
         Version newest = newest(key).version();
         if (newest == null || newest.at().isBefore(at)) {
             return null;
@@ -235,7 +271,7 @@ public final class MvccReader implements AutoCloseable {
 
     /// When the key's value last changed up to `at`; zero if never.
     public Timestamp lastChange(ByteSlice key, Timestamp at) {
-        KeyHead head = heads.get(key);
+        KeyHead head = head(key);
         KeyHead.Stored change = head == null ? null : head.change();
         if (change != null && !change.at().isAfter(at)) {
             return change.at();
@@ -250,6 +286,9 @@ public final class MvccReader implements AutoCloseable {
 
     /// What the transaction that started at `start` left on the key: its commit or its rollback.
     public @Nullable Version recordOf(ByteSlice key, Timestamp start) {
+        if (bound(key).isBefore(start)) {
+            return null;
+        }
         Newest newest = newest(key);
         if (newest.version() == null || newest.version().at().isBefore(start)) {
             return null;
@@ -285,7 +324,7 @@ public final class MvccReader implements AutoCloseable {
     }
 
     private @Nullable Version firstVersion(ByteSlice key, ByteSlice prefix) {
-        KeyHead head = heads.get(key);
+        KeyHead head = head(key);
         if (head != null) {
             KeyHead.Stored newest = head.newest();
             return newest == null

@@ -21,6 +21,7 @@ import io.quorate.region.command.VersionFiles;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.HeadUpdates;
+import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.replica.RegionRecords.Applied;
@@ -43,6 +44,7 @@ final class RegionMachine implements StateMachine {
     private final MergedReplicas merged;
     private final Lock installing;
     private final ReplicaCache cache;
+    private final RecordTimes recordTimes;
     private final LockRemovals lockRemovals;
     private final RegionSize size;
     private final Listener listener;
@@ -124,6 +126,8 @@ final class RegionMachine implements StateMachine {
                 isUnborn()
                         ? new Applied(0, 0, 0, Timestamp.ZERO)
                         : RegionRecords.applied(engine, descriptor.id());
+        recordTimes = new RecordTimes(context.recordTimes());
+        recordTimes.addAll(applied.newest());
         retention = RegionRecords.retention(engine, descriptor.id());
         members = isUnborn() ? null : RegionRecords.members(engine, descriptor.id());
         mergeState =
@@ -151,6 +155,10 @@ final class RegionMachine implements StateMachine {
     /// The replica's row and column caches.
     ReplicaCache cache() {
         return cache;
+    }
+
+    RecordTimes recordTimes() {
+        return recordTimes;
     }
 
     LockRemovals lockRemovals() {
@@ -327,6 +335,7 @@ final class RegionMachine implements StateMachine {
     @Override
     public void install(SnapshotSource snapshot) {
         RegionSnapshot.Label label = RegionSnapshot.Label.decode(snapshot.label());
+        recordTimes.addAll(label.newest());
         installing.lock();
         try {
             if (beginInstall(snapshot, label)) {
@@ -611,6 +620,7 @@ final class RegionMachine implements StateMachine {
             retention =
                     retention.raised(theirs.safePoint(), false).raised(theirs.collected(), true);
             Applied written = RegionRecords.applied(engine, source.id());
+            recordTimes.addAll(written.newest());
             applied =
                     applied.withWritten(
                             applied.unswept() + written.unswept(),
@@ -666,6 +676,7 @@ final class RegionMachine implements StateMachine {
                     removedLocks.add(one.key());
                 } else if (one.family() == Family.WRITE) {
                     records++;
+                    recordTimes.add(one.key());
                     newest = Timestamp.max(newest, VersionKey.timestamp(one.key()));
                 }
             }
@@ -684,6 +695,7 @@ final class RegionMachine implements StateMachine {
                 return new ApplyResult.TooOld(retention.safePoint());
             }
             VersionFiles files = ingest.files();
+            recordTimes.addAll(files.commit());
             files.ingestInto(
                     Check.present(engine.sstFormat(), "all engines ingest, or none"),
                     cache::invalidateAll);

@@ -10,6 +10,7 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.RowCache;
+import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.List;
@@ -40,6 +41,7 @@ public record ReplicaContext(
         RowPrograms programs,
         ColumnCache columnCache,
         RowCache rowCache,
+        RecordTimes.Table recordTimes,
         ReplicaMetrics metrics,
         Births births,
         Written written,

@@ -341,7 +341,7 @@ final class WritePipeline {
                                     machine.descriptor().range(),
                                     machine.retention(),
                                     held)) {
-                reader.expect(keys, cached);
+                reader.expect(keys, cached, machine.recordTimes());
                 WriteCommand.Outcome outcome = ready.evaluate(reader);
                 guard.read(outcome.read());
                 if (publication != null

@@ -23,11 +23,13 @@ import io.quorate.tso.api.Timestamp;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /// Reads and commands that use the cache get what they would from the engine, however writes and fills interleave.
@@ -48,6 +50,7 @@ class CachedHeadsTest {
     private static final class World {
         private final StorageEngine engine = new MemoryEngine(new MemoryStorage());
         private final ReplicaCache known;
+        private final RecordTimes times = new RecordTimes(new RecordTimes.Table());
         private final Random random;
         private final Deque<Reader> readers = new ArrayDeque<>();
         private final Map<ByteSlice, Txn> locked = new TreeMap<>();
@@ -109,6 +112,11 @@ class CachedHeadsTest {
             EngineBatch batch = new EngineBatch();
             for (int count = 1 + random.nextInt(3); count > 0; count--) {
                 change(key(random.nextInt(KEYS)), batch);
+            }
+            for (EngineBatch.Write write : batch.writes()) {
+                if (write.family() == StorageEngine.Family.WRITE) {
+                    times.add(write.key());
+                }
             }
             known.beginWrite(List::of);
             isWriting = true;
@@ -296,15 +304,22 @@ class CachedHeadsTest {
                     MvccReader plain = new MvccReader(snapshot, KeyRange.ALL, Retention.ALL, held);
                     MvccReader cached =
                             new MvccReader(snapshot, KeyRange.ALL, Retention.ALL, held)) {
-                cached.expect(List.of(key), reader.look());
-                assertThat(cached.locks(key)).isEqualTo(plain.locks(key));
-                assertThat(cached.newestValue(key)).isEqualTo(plain.newestValue(key));
-                assertThat(cached.valueAt(key, at)).isEqualTo(plain.valueAt(key, at));
-                assertThat(cached.lastChange(key, at)).isEqualTo(plain.lastChange(key, at));
-                assertThat(cached.recordAt(key, at)).isEqualTo(plain.recordAt(key, at));
-                assertThat(cached.recordOf(key, start)).isEqualTo(plain.recordOf(key, start));
-                assertThat(cached.conflictAfter(key, at, mode))
-                        .isEqualTo(plain.conflictAfter(key, at, mode));
+                cached.expect(List.of(key), reader.look(), times);
+                List<Function<MvccReader, Object>> questions =
+                        new ArrayList<>(
+                                List.of(
+                                        each -> each.locks(key),
+                                        each -> each.newestValue(key),
+                                        each -> each.valueAt(key, at),
+                                        each -> each.lastChange(key, at),
+                                        each -> each.recordAt(key, at),
+                                        each -> each.recordOf(key, start),
+                                        each -> each.conflictAfter(key, at, mode)));
+                // The head is read by the first question that needs it.
+                Collections.shuffle(questions, random);
+                for (Function<MvccReader, Object> question : questions) {
+                    assertThat(question.apply(cached)).isEqualTo(question.apply(plain));
+                }
             }
         }
 

@@ -1,0 +1,51 @@
+package io.quorate.region.mvcc;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.tso.api.Timestamp;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/// For each key of a replica, an upper bound on the timestamps of its commit and rollback records. Most conflict checks
+/// ask for a record of the last milliseconds, and the bound answers them without a search in the engine.
+///
+/// A record is reported before it enters the engine, and a reader asks after taking its snapshot. So the bound holds for
+/// that snapshot.
+public final class RecordTimes {
+    private final Table table;
+
+    /// The bound on the records that were not reported by key.
+    private final AtomicLong floor = new AtomicLong();
+
+    /// The newest record by key hash, shared by the replicas of a store. A collision only raises a bound.
+    public static final class Table {
+        private static final int SLOTS = 1 << 13;
+
+        private final AtomicLongArray newest = new AtomicLongArray(SLOTS);
+
+        private static int slotOf(ByteSlice prefix) {
+            return prefix.hashCode() & (SLOTS - 1);
+        }
+    }
+
+    public RecordTimes(Table table) {
+        this.table = table;
+    }
+
+    /// Reports one record, by its key in the WRITE family.
+    public void add(ByteSlice versionKey) {
+        table.newest.accumulateAndGet(
+                Table.slotOf(VersionKey.prefixOf(versionKey)),
+                VersionKey.timestamp(versionKey).value(),
+                Math::max);
+    }
+
+    /// Reports records of unknown keys: those of the engine at a start, of a snapshot, a merged region or a file.
+    public void addAll(Timestamp newest) {
+        floor.accumulateAndGet(newest.value(), Math::max);
+    }
+
+    /// No record of the key with this version prefix is later.
+    Timestamp bound(ByteSlice prefix) {
+        return new Timestamp(Math.max(floor.get(), table.newest.get(Table.slotOf(prefix))));
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorate.region.mvcc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockKind;
+import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.cache.RowCache;
+import io.quorate.region.command.PrewriteCommand;
+import io.quorate.region.testing.MemoryEngine;
+import io.quorate.region.testing.MemoryStorage;
+import io.quorate.tso.api.Timestamp;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RecordTimesTest {
+    private static final ByteSlice KEY = ByteSlice.utf8("index entry");
+    private static final Timestamp START = new Timestamp(100);
+
+    private final RecordTimes times = new RecordTimes(new RecordTimes.Table());
+
+    @Test
+    void aCommitSearchesOnlyTheRecordsOfKeysWrittenSinceItsStart() {
+        times.addAll(new Timestamp(50));
+        times.add(VersionKey.encode(KEY, new Timestamp(99)));
+        times.add(VersionKey.encode(ByteSlice.utf8("another"), new Timestamp(101)));
+        assertThat(engineCallsOfACommit()).containsExactly("get");
+
+        times.add(VersionKey.encode(KEY, START));
+        assertThat(engineCallsOfACommit()).containsExactly("get", "impatientCursor");
+    }
+
+    private List<String> engineCallsOfACommit() {
+        Mutation put = new Mutation(LockKind.PUT, KEY, ByteSlice.EMPTY, false, false, START);
+        PrewriteCommand command =
+                new PrewriteCommand(
+                        new RegionRequest.Prewrite(
+                                null,
+                                List.of(put),
+                                KEY,
+                                START,
+                                Timestamp.ZERO,
+                                3_000,
+                                true,
+                                Timestamp.MAX),
+                        START,
+                        false);
+        ReplicaCache cache = new ReplicaCache(new ColumnCache(new Ticks(), 0, 0), new RowCache(0));
+        List<String> calls = new ArrayList<>();
+        try (EngineSnapshot snapshot = new MemoryEngine(new MemoryStorage()).snapshot();
+                MvccReader reader =
+                        new MvccReader(
+                                recording(snapshot, calls),
+                                KeyRange.ALL,
+                                Retention.ALL,
+                                new HeldLocks(() -> 0))) {
+            reader.expect(command.keys(), cache.rows().reader(), times);
+            assertThat(command.evaluate(reader).reply().error()).isNull();
+        }
+        return calls;
+    }
+
+    private static EngineSnapshot recording(EngineSnapshot snapshot, List<String> calls) {
+        return (EngineSnapshot)
+                Proxy.newProxyInstance(
+                        EngineSnapshot.class.getClassLoader(),
+                        new Class<?>[] {EngineSnapshot.class},
+                        (_, method, arguments) -> {
+                            calls.add(method.getName());
+                            return method.invoke(snapshot, arguments);
+                        });
+    }
+}
