@@ -117,6 +117,44 @@ class IngestedCommitTest {
         }
     }
 
+    /// A follower that catches up applies the logged row locks and the files that replace them in one batch.
+    @Test
+    void filesDoNotOvertakeEarlierEntries() {
+        try (ProtocolWorld world = new ProtocolWorld(1)) {
+            NodeId late = world.followerNodeOf("b");
+            world.stores.losePower(late);
+            world.run(() -> {
+                world.split("c");
+                assertThat(insert(world.gateway(), SNAPSHOT, 0).commits()).isTrue();
+                world.sleep(200);
+                assertThat(world.stores.counted(FILES)).isEqualTo(4);
+            });
+            world.stores.restart(late);
+
+            world.stores.awaitSameEverywhere();
+        }
+    }
+
+    @Test
+    void regionsMergeBetweenThePhasesAndReplicasReplayThat() {
+        try (ProtocolWorld world = new ProtocolWorld(1)) {
+            world.run(() -> {
+                Gateway gateway = world.gateway();
+                gateway.tap =
+                        Tap.before(RegionRequest.Commit.class::isInstance, () -> world.merge("m"));
+
+                assertThat(insert(gateway, AUTOCOMMIT, 0).commits()).isTrue();
+                world.sleep(200);
+                assertThat(world.stores.counted(FILES)).isEqualTo(4);
+                assertThat(world.locks()).isEmpty();
+                RegionCluster.NODES.forEach(world.stores::losePower);
+                RegionCluster.NODES.forEach(world.stores::restart);
+                assertThat(count(world.gateway(), 0)).isEqualTo(2 * ROWS);
+            });
+            world.stores.awaitSameEverywhere();
+        }
+    }
+
     static LongStream seeds() {
         return LongStream.rangeClosed(1, SEEDS);
     }

@@ -101,6 +101,25 @@ final class FullDiskSimTest extends SqlOnNodes {
     }
 
     @Test
+    void aCommitThatTravelsAsFilesIsRefusedWholeOrReachesTheFullNode() throws IOException {
+        String insert =
+                "INSERT INTO t SELECT 1000 + 1000 * (n % 2) + n FROM generate_series(1, 300) n";
+        run(1, "ALTER TABLE t SPLIT AT (2000)");
+        fill(Cluster.NODES);
+        assertThat(sql(1, insert)).startsWith(FULL);
+        assertThat(sql(2, "SELECT count(*) FROM t")).isEqualTo("100");
+
+        relieve(Cluster.NODES.subList(1, 3));
+        run(1, insert);
+        assertThat(cluster.everCounted("quorate_region_ingested_pages_total")).isPositive();
+
+        relieve(Cluster.NODES.subList(0, 1));
+        world.machine(Cluster.NODES.getLast()).kill();
+        run(1, "ALTER TABLE t TRANSFER LEADER TO 1");
+        assertThat(sql(1, "SELECT count(*) FROM t")).isEqualTo("400");
+    }
+
+    @Test
     void aFullAndALostNodeRefuseWrites() throws IOException {
         fill(List.of(Cluster.NODES.getFirst()));
         run(1, INSERT);

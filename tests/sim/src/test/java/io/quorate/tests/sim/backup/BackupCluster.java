@@ -136,6 +136,13 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         return retry(() -> on(random.nextInt(count()), life -> life.node().tso().oracle().next()));
     }
 
+    /// A counter, added up over the nodes.
+    long counted(String metric) {
+        return lives.values().stream()
+                .mapToLong(life -> life.node().env().metrics().snapshot().getOrDefault(metric, 0L))
+                .sum();
+    }
+
     void sleep(Duration time) {
         world.env().tasks().sleepNanos(time.toNanos());
     }

@@ -140,6 +140,44 @@ class BackupSimTest {
     }
 
     @Test
+    void commitsThatTravelAsFilesAreBackedUpAndCollected() {
+        List<Timestamp> times = new ArrayList<>();
+        with(
+                0,
+                source -> {
+                    source.sql(
+                            "CREATE TABLE t (k INT PRIMARY KEY, v INT); ALTER TABLE t SPLIT AT (1000)");
+                    for (int from = 0; from < 600; from += 300) {
+                        long files = source.counted("quorate_region_ingested_pages_total");
+                        source.sql(
+                                "INSERT INTO t SELECT 1000 * (n %% 2) + n, 1 FROM generate_series(%d, %d) n"
+                                        .formatted(from, from + 299));
+                        times.add(source.backup(directory, from > 0, HOUR));
+                        assertThat(source.counted("quorate_region_ingested_pages_total"))
+                                .isGreaterThan(files);
+                    }
+
+                    source.sql("DELETE FROM t WHERE k >= 1000");
+                    times.add(source.backup(directory, true, Duration.ZERO));
+                    source.sleep(Duration.ofSeconds(10));
+                    assertThat(source.counted("quorate_region_swept_versions_total"))
+                            .isGreaterThanOrEqualTo(3 * 600);
+                    assertThat(source.sql(SUM)).containsExactly("300 300");
+                });
+
+        List<String> sums = List.of("300 300", "600 600", "300 300");
+        for (int i = 0; i < times.size(); i++) {
+            int backup = i;
+            with(
+                    1,
+                    target -> {
+                        target.restore(directory, times.get(backup));
+                        assertThat(target.sql(SUM)).containsExactly(sums.get(backup));
+                    });
+        }
+    }
+
+    @Test
     void anInterruptedRestoreClosesTheClusterUntilItIsRepeated() {
         List<Timestamp> times = new ArrayList<>();
         with(
