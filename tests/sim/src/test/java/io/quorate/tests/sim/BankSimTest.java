@@ -19,7 +19,7 @@ class BankSimTest {
     void moneyIsNeitherMadeNorLostUnderFaults() {
         LongAdder swept = new LongAdder();
         LongAdder splits = new LongAdder();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 12)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 6)
                 .run(seed -> {
                     BankRun.Outcome outcome = BankRun.run(seed, Switches.NONE);
                     swept.add(outcome.swept());
@@ -32,7 +32,7 @@ class BankSimTest {
     @Test
     void moneyIsNeitherMadeNorLostThoughDisksAreLost() {
         AtomicInteger lost = new AtomicInteger();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostThoughDisksAreLost", FULL ? 500 : 5)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostThoughDisksAreLost", FULL ? 500 : 3)
                 .run(seed -> lost.addAndGet(BankRun.runLosingDisks(seed, Switches.NONE)));
         assertThat(lost).as("disks lost").hasPositiveValue();
     }

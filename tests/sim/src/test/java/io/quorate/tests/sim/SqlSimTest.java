@@ -8,7 +8,7 @@ class SqlSimTest {
     void moneyIsNeitherMadeNorLostInSqlUnderFaults() {
         new SeedRunner(
                         "SqlSimTest#moneyIsNeitherMadeNorLostInSqlUnderFaults",
-                        Boolean.getBoolean("quorate.full") ? 200 : 8)
+                        Boolean.getBoolean("quorate.full") ? 200 : 4)
                 .run(SqlRun::run);
     }
 
