@@ -150,6 +150,25 @@ public final class TableTree {
         return all;
     }
 
+    /// Two references to a table have equal trees, so that a repeated subquery is recognized. The rest follows from the
+    /// descriptors.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other
+                || (other instanceof TableTree tree
+                        && root.equals(tree.root)
+                        && tables().equals(tree.tables()));
+    }
+
+    private List<TableDescriptor> tables() {
+        return members.stream().map(Member::table).toList();
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(root.oid());
+    }
+
     @Override
     public String toString() {
         return "tree of " + root.name();
