@@ -112,9 +112,12 @@ final class JoinTreeQueries {
                     case 0 -> "SELECT %1$s, coalesce(%2$s, 1) %3$s";
                     case 1 -> "SELECT %1$s, 2 %3$s";
                     case 2 -> "SELECT %1$s, count(%2$s) %3$s GROUP BY 1";
+                    // PostgreSQL 15 takes a ROLLUP of one column twice for sorted, and loses rows
+                    // in a merge join.
                     case 3 ->
-                            "SELECT %1$s, %2$s %3$s GROUP BY "
-                                    + random.oneOf("1, 2", "ROLLUP (1, 2)");
+                            random.oneOf(
+                                    "SELECT %1$s, %2$s %3$s GROUP BY 1, 2",
+                                    "SELECT %1$s, %2$s + 0 %3$s GROUP BY ROLLUP (1, 2)");
                     case 4 -> "SELECT DISTINCT %1$s, %2$s %3$s";
                     case 5 -> "SELECT DISTINCT ON (1) %1$s, %2$s %3$s ORDER BY 1, 2";
                     // Without the sum, PostgreSQL 15 may drop rows where the count is compared with

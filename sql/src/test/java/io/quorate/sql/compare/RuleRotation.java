@@ -1,5 +1,7 @@
 package io.quorate.sql.compare;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.statistics.Statistics;
@@ -8,17 +10,23 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
-/// Answers with one planner rule switched off, a different one in turn.
+/// Answers with one planner rule switched off, a different one in turn. Without the rule, or with invented
+/// statistics, a plan may take hours; then the ordinary planner answers, and the query is printed.
 final class RuleRotation implements Answer.Source {
     private final List<Answer.Source> engines = new ArrayList<>();
+    private final Answer.Source ordinary;
     private int current;
 
     /// The node's tables must exist.
     RuleRotation(LoneNode node, Statistics statistics) {
         for (PlannerRule rule : PlannerRule.values()) {
             Planner planner = new Planner(statistics, EnumSet.complementOf(EnumSet.of(rule)));
-            engines.add(QuorateSource.withoutStages(node.engine(planner)));
+            Answer.Source engine = QuorateSource.withoutStages(node.engine(planner));
+            assertThat(engine.ask("SET statement_timeout = '10s'")).isInstanceOf(Answer.Rows.class);
+            engines.add(engine);
         }
+        ordinary = new QuorateSource(node.engine());
+        assertThat(ordinary.ask("SET statement_timeout = '60s'")).isInstanceOf(Answer.Rows.class);
     }
 
     void switchOff(int turn) {
@@ -27,11 +35,17 @@ final class RuleRotation implements Answer.Source {
 
     @Override
     public Answer ask(String sql) {
-        return engines.get(current).ask(sql);
+        Answer answer = engines.get(current).ask(sql);
+        if (answer instanceof Answer.Failure failure && failure.sqlState().equals("57014")) {
+            System.out.println("too slow without " + PlannerRule.values()[current] + ": " + sql);
+            return ordinary.ask(sql);
+        }
+        return answer;
     }
 
     @Override
     public void close() {
         engines.forEach(Answer.Source::close);
+        ordinary.close();
     }
 }
