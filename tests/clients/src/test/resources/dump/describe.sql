@@ -28,3 +28,27 @@ SELECT format('SELECT t::text FROM %s t ORDER BY 1', oid::regclass) FROM pg_clas
 WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm') AND relispopulated ORDER BY 1 \gexec
 SELECT format('SELECT last_value, is_called FROM %s', oid::regclass) FROM pg_class
 WHERE relkind = 'S' ORDER BY 1 \gexec
+\sf sales.log
+SELECT tgrelid::regclass::text, tgname, tgenabled, tgparentid <> 0, obj_description(oid, 'pg_trigger') FROM pg_trigger
+WHERE NOT tgisinternal ORDER BY 1, 2;
+SELECT polname, obj_description(oid, 'pg_policy') FROM pg_policy ORDER BY 1;
+SELECT rolname FROM pg_roles WHERE rolbypassrls AND rolname LIKE 'dump%';
+
+-- Triggers, policies and constraints also act alike. Nothing of this is kept.
+BEGIN;
+UPDATE note SET pages = pages + 2;
+INSERT INTO short_note VALUES (3, 'new');
+UPDATE shard SET name = name || '!' WHERE id < 5;
+INSERT INTO note (id, body, tag) VALUES (4, 'no tag', NULL), (5, NULL, 5), (6, NULL, 6) ON CONFLICT DO NOTHING RETURNING id, pages;
+SET CONSTRAINTS ALL IMMEDIATE;
+SET LOCAL session_replication_role = replica;
+UPDATE note SET pages = 8 WHERE id = 1;
+DO $$ BEGIN PERFORM 1001::int::even; EXCEPTION WHEN check_violation THEN INSERT INTO fired VALUES (SQLERRM); END $$;
+SELECT what, count(*) FROM fired GROUP BY 1 ORDER BY what COLLATE "C";
+SET LOCAL ROLE dump_reader;
+SELECT (SELECT array_agg(id ORDER BY id) FROM note), count(*) FROM shard;
+SET LOCAL ROLE dump_owner;
+SELECT (SELECT array_agg(id ORDER BY id) FROM note), count(*) FROM shard;
+SET LOCAL ROLE dump_auditor;
+SELECT (SELECT array_agg(id ORDER BY id) FROM note), count(*) FROM shard;
+ROLLBACK;

@@ -152,3 +152,47 @@ CREATE TABLE dated (since date DEFAULT '2000-01-01');
 CREATE TABLE town (name text DEFAULT 'town', people int) INHERITS (place, dated);
 INSERT INTO place (name) VALUES ('field');
 INSERT INTO town (id, people) VALUES (200, 5);
+
+CREATE DOMAIN even AS positive DEFAULT 2 CHECK (VALUE::int % 2 = 0);
+CREATE TABLE note (id int PRIMARY KEY, author name DEFAULT current_user, body text, pages even, tag int, UNIQUE NULLS NOT DISTINCT (tag));
+CREATE UNIQUE INDEX one_body ON note (lower(body)) NULLS NOT DISTINCT WHERE id > 0;
+CREATE VIEW short_note AS SELECT id, body FROM note WHERE id < 10;
+CREATE TABLE fired (what text);
+INSERT INTO note VALUES (1, 'dump_reader', 'mine', 2, NULL), (2, 'dump_owner', 'theirs', 4, 2);
+
+CREATE FUNCTION sales.log() RETURNS trigger SECURITY DEFINER LANGUAGE plpgsql AS $$
+BEGIN
+    INSERT INTO public.fired VALUES (concat_ws(' ', TG_NAME, TG_OP, TG_TABLE_NAME, TG_ARGV));
+    RETURN NEW;
+END $$;
+CREATE FUNCTION log_count() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    INSERT INTO public.fired SELECT TG_NAME || ' ' || count(*) FROM "New rows";
+    RETURN NULL;
+END $$;
+CREATE TRIGGER edited BEFORE INSERT OR UPDATE OF body, pages ON note FOR EACH ROW
+    WHEN (sales.taxed(NEW.id) > 2 AND NEW.body <> 'ok'::mood::text) EXECUTE FUNCTION sales.log('it''s', 2);
+CREATE TRIGGER counted AFTER UPDATE ON note REFERENCING OLD TABLE AS old_rows NEW TABLE AS "New rows" EXECUTE FUNCTION log_count();
+CREATE TRIGGER emptied BEFORE TRUNCATE ON note EXECUTE FUNCTION sales.log();
+CREATE CONSTRAINT TRIGGER checked AFTER UPDATE ON note FROM customer DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION sales.log();
+CREATE TRIGGER on_replica AFTER UPDATE ON note FOR EACH ROW EXECUTE FUNCTION sales.log();
+CREATE TRIGGER always AFTER UPDATE ON note EXECUTE FUNCTION sales.log();
+CREATE TRIGGER never AFTER UPDATE ON note EXECUTE FUNCTION sales.log();
+ALTER TABLE note ENABLE REPLICA TRIGGER on_replica, ENABLE ALWAYS TRIGGER always, DISABLE TRIGGER never;
+CREATE TRIGGER instead INSTEAD OF INSERT ON short_note FOR EACH ROW EXECUTE FUNCTION sales.log();
+CREATE TRIGGER after_view AFTER INSERT ON short_note EXECUTE FUNCTION sales.log();
+CREATE TRIGGER cloned AFTER UPDATE ON shard FOR EACH ROW WHEN (OLD.name <> NEW.name) EXECUTE FUNCTION sales.log();
+CREATE TRIGGER own BEFORE UPDATE ON shard_1 FOR EACH ROW EXECUTE FUNCTION sales.log();
+CREATE TRIGGER all_shards AFTER UPDATE ON shard REFERENCING NEW TABLE AS "New rows" EXECUTE FUNCTION log_count();
+CREATE CONSTRAINT TRIGGER late AFTER UPDATE ON shard INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION sales.log();
+ALTER TABLE shard_0 DISABLE TRIGGER cloned;
+COMMENT ON TRIGGER edited ON note IS 'who wrote';
+
+CREATE POLICY known ON note AS RESTRICTIVE FOR SELECT USING (id IN (SELECT s.id FROM shard s) OR body = 'ok'::mood::text);
+CREATE POLICY own_notes ON note TO dump_reader, dump_owner USING (author = current_user) WITH CHECK (sales.taxed(pages) < 50);
+CREATE POLICY low ON shard FOR SELECT USING (id < 10);
+CREATE POLICY unused ON shard_1 FOR DELETE USING (false);
+ALTER TABLE note ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, OWNER TO dump_owner;
+ALTER TABLE shard ENABLE ROW LEVEL SECURITY;
+GRANT SELECT ON note, shard TO dump_reader, dump_owner, dump_auditor;
+COMMENT ON POLICY own_notes ON note IS 'private';

@@ -99,7 +99,10 @@ class DumpTest {
         quorate = new Server("quorate", "127.0.0.1", cluster.ports().getFirst());
         otherNode = new Server("quorate", "127.0.0.1", cluster.ports().getLast());
         for (Server each : List.of(postgres, quorate)) {
-            each.psql("postgres", "-c", "CREATE ROLE dump_owner; CREATE ROLE dump_reader");
+            each.psql(
+                    "postgres",
+                    "-c",
+                    "CREATE ROLE dump_owner; CREATE ROLE dump_reader; CREATE ROLE dump_auditor BYPASSRLS");
             each.run("createdb", SOURCE);
             each.psql(SOURCE, "-f", OBJECTS);
         }
@@ -120,6 +123,21 @@ class DumpTest {
         assertThat(otherNode.describe(SOURCE)).isEqualTo(original);
         assertThat(quorate.psql("postgres", "--list"))
                 .contains(SOURCE + "|quorate|UTF8|", "template1|");
+    }
+
+    @Test
+    void rolesAreDumpedWithTheirAttributes() throws IOException, InterruptedException {
+        List<List<String>> dumps = new ArrayList<>();
+        for (Server each : List.of(postgres, quorate)) {
+            dumps.add(
+                    each.run("pg_dumpall", "--roles-only")
+                            .lines()
+                            .filter(line -> line.contains("ROLE dump_"))
+                            .toList());
+        }
+        assertThat(dumps.getLast())
+                .isEqualTo(dumps.getFirst())
+                .anyMatch(line -> line.endsWith(" BYPASSRLS;"));
     }
 
     @Test
