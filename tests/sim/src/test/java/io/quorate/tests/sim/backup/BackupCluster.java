@@ -3,6 +3,7 @@ package io.quorate.tests.sim.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -72,10 +73,15 @@ public final class BackupCluster implements Gateways, AutoCloseable {
 
     /// @param day by which its clocks are ahead
     public BackupCluster(long seed, int day) {
+        this(seed, day, VersionRange.SUPPORTED);
+    }
+
+    BackupCluster(long seed, int day, VersionRange release) {
         world = new SimWorld(seed);
         random = world.random("backup");
         Cluster.NODES.forEach(node -> world.machine(node).clock().jumpMillis(day * DAY_MILLIS));
         Cluster cluster = Cluster.withoutCollector(world, SPLITS, this::start);
+        cluster.startAs(release);
         cluster.mergeBy(node ->
                 lives.containsKey(node)
                         ? lives.get(node).engine().mergePolicy()
@@ -147,7 +153,8 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         world.env().tasks().sleepNanos(time.toNanos());
     }
 
-    /// Runs a script in a new session on any node, and returns the rows of all its statements.
+    /// Runs a script in a new session on any node, and returns the rows of all its statements. A semicolon ends
+    /// a statement only if white space follows.
     public List<String> sql(String script) {
         return sql(random.nextInt(count()), QuorateSql.DATABASE, script);
     }
@@ -159,7 +166,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
                     try (Session session =
                             life.engine().open(QuorateSql.SUPERUSER, database, Map.of())) {
                         List<String> rows = new ArrayList<>();
-                        for (String statement : script.split(";")) {
+                        for (String statement : script.split(";\\s")) {
                             session.attend(() -> {
                                 try (Portal portal =
                                         session.bind(

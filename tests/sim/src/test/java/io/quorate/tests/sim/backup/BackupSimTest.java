@@ -186,6 +186,7 @@ class BackupSimTest {
                     source.sql(FILL);
                     times.add(source.backup(directory, false, HOUR));
                     source.sql("UPDATE t SET v = 1");
+                    VersionThreeObjects.create(source);
                     source.backup(directory, true, HOUR);
                 });
         with(
@@ -216,6 +217,7 @@ class BackupSimTest {
                     target.restore(directory, null);
                     assertThat(target.isClosedForRestore(0)).isFalse();
                     assertThat(target.sql(SUM)).containsExactly("300 300");
+                    VersionThreeObjects.assertTheyWork(target);
                 });
     }
 

@@ -1,0 +1,95 @@
+package io.quorate.tests.sim.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.error.QuorateException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Nodes of the previous release cannot read the objects of cluster version 3. While version 2 is active, neither DDL
+/// nor a restore may store one.
+final class ClusterVersionTest {
+    private static final String ROUTINES = "functions and procedures need";
+    private static final String ROW_SECURITY = "row-level security needs";
+    private static final String NULLS = "NULLS NOT DISTINCT needs";
+    private static final String DOMAINS = "a domain over a domain needs";
+
+    private static final String BASE =
+            "CREATE SCHEMA s; CREATE TABLE s.t (k int); CREATE DOMAIN s.d AS int; ";
+
+    private record Case(String refusal, String script) {}
+
+    /// One for each stored form.
+    private static final List<Case> BACKED_UP =
+            List.of(
+                    new Case(ROUTINES, "CREATE PROCEDURE s.p() LANGUAGE sql AS ''"),
+                    new Case(ROUTINES, "CREATE AGGREGATE s.a(int) (SFUNC = int4mul, STYPE = int)"),
+                    new Case(
+                            ROUTINES,
+                            "CREATE FUNCTION s.f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END'"
+                                    + "; CREATE TRIGGER g AFTER INSERT ON s.t EXECUTE FUNCTION s.f()"),
+                    new Case(ROW_SECURITY, "CREATE POLICY p ON s.t USING (true)"),
+                    new Case(ROW_SECURITY, "ALTER TABLE s.t ENABLE ROW LEVEL SECURITY"),
+                    new Case(ROW_SECURITY, "ALTER TABLE s.t FORCE ROW LEVEL SECURITY"),
+                    new Case(NULLS, "CREATE UNIQUE INDEX ON s.t (k) NULLS NOT DISTINCT"),
+                    new Case(DOMAINS, "CREATE DOMAIN s.e AS s.d"));
+
+    private static final List<Case> OTHER_WAYS =
+            List.of(
+                    new Case(ROUTINES, "CREATE OR REPLACE FUNCTION s.f() RETURNS int RETURN 1"),
+                    new Case(ROUTINES, "CREATE FUNCTION pg_temp.f() RETURNS int RETURN 1"),
+                    new Case(ROUTINES, "DO 'BEGIN CREATE FUNCTION s.f() RETURNS int RETURN 1;END'"),
+                    new Case(
+                            ROW_SECURITY,
+                            "CREATE TABLE s.p (k int) PARTITION BY LIST (k); CREATE TABLE s.q PARTITION OF s.p DEFAULT"
+                                    + "; CREATE POLICY p ON s.q USING (true)"),
+                    new Case(NULLS, "CREATE TABLE s.u (k int UNIQUE NULLS NOT DISTINCT)"),
+                    new Case(NULLS, "ALTER TABLE s.t ADD UNIQUE NULLS NOT DISTINCT (k)"),
+                    new Case(NULLS, "ALTER TABLE s.t ADD v int UNIQUE NULLS NOT DISTINCT"));
+
+    @Test
+    void newObjectsAreRefusedBeforeVersionThree(@TempDir Path directory) {
+        try (BackupCluster source = new BackupCluster(0, 0)) {
+            source.client(() -> {
+                for (Case each : BACKED_UP) {
+                    source.sql("BEGIN; " + BASE + each.script() + "; COMMIT");
+                    source.backup(backupOf(each, directory), false, Duration.ZERO);
+                    source.sql("DROP SCHEMA s CASCADE");
+                }
+                return true;
+            });
+        }
+
+        try (BackupCluster old = new BackupCluster(1, 1, new VersionRange(2, 2))) {
+            old.client(() -> {
+                for (Case each : BACKED_UP) {
+                    assertRefused(each, () -> old.restore(backupOf(each, directory), null));
+                    assertThat(old.isClosedForRestore(0)).isFalse();
+                }
+                for (List<Case> cases : List.of(BACKED_UP, OTHER_WAYS)) {
+                    for (Case each : cases) {
+                        assertRefused(each, () -> old.sql("BEGIN; " + BASE + each.script()));
+                    }
+                }
+                return true;
+            });
+        }
+    }
+
+    private static Path backupOf(Case each, Path directory) {
+        return directory.resolve("backup-" + BACKED_UP.indexOf(each));
+    }
+
+    private static void assertRefused(Case each, Runnable attempt) {
+        assertThatThrownBy(attempt::run, "%s", each.script())
+                .hasMessage(each.refusal() + " cluster version 3")
+                .isInstanceOfSatisfying(
+                        QuorateException.class,
+                        error -> assertThat(error.sqlState()).isEqualTo("0A000"));
+    }
+}

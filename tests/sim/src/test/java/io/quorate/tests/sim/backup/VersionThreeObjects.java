@@ -1,0 +1,61 @@
+package io.quorate.tests.sim.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/// The objects that came with cluster version 3, and what they must still do after a restore.
+final class VersionThreeObjects {
+    private static final String CREATE =
+            """
+            CREATE DOMAIN positive AS int CHECK (VALUE > 0)
+            CREATE DOMAIN even AS positive CHECK (VALUE % 2 = 0)
+            CREATE TABLE note (id int PRIMARY KEY, pages even, UNIQUE NULLS NOT DISTINCT (pages))
+            CREATE TABLE part (id int) PARTITION BY LIST (id)
+            CREATE TABLE part_1 PARTITION OF part DEFAULT
+            CREATE VIEW shown AS SELECT id FROM note
+            CREATE TABLE fired (name text)
+            INSERT INTO note VALUES (1, NULL), (2, 2), (3, 4)
+            CREATE FUNCTION twice(n int) RETURNS int RETURN 2 * n
+            CREATE AGGREGATE product(int) (SFUNC = int4mul, STYPE = int, FINALFUNC = twice)
+            CREATE PROCEDURE record(what text) BEGIN ATOMIC INSERT INTO fired VALUES (what);END
+            CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN CALL record(TG_NAME);RETURN NEW;END'
+            CREATE FUNCTION log_count() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO fired SELECT count(*) FROM added;RETURN NULL;END'
+            CREATE TRIGGER edited BEFORE UPDATE OF pages ON note FOR EACH ROW WHEN (twice(NEW.id) = 4) EXECUTE FUNCTION log()
+            CREATE TRIGGER counted AFTER UPDATE ON note REFERENCING NEW TABLE added EXECUTE FUNCTION log_count()
+            CREATE CONSTRAINT TRIGGER deferred AFTER INSERT ON part INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION log()
+            CREATE TRIGGER instead INSTEAD OF INSERT ON shown FOR EACH ROW EXECUTE FUNCTION log()
+            CREATE TRIGGER replica AFTER INSERT ON part_1 EXECUTE FUNCTION log()
+            ALTER TABLE part_1 ENABLE REPLICA TRIGGER replica
+            CREATE ROLE owner
+            CREATE ROLE auditor BYPASSRLS
+            CREATE POLICY low ON note USING (twice(id) < 4)
+            ALTER TABLE note ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, OWNER TO owner
+            GRANT SELECT ON note TO auditor\
+            """;
+
+    private VersionThreeObjects() {}
+
+    static void create(BackupCluster cluster) {
+        cluster.sql("BEGIN; " + CREATE.replace("\n", "; ") + "; COMMIT");
+    }
+
+    static void assertTheyWork(BackupCluster cluster) {
+        assertThat(
+                        cluster.sql(
+                                "BEGIN; UPDATE note SET pages = pages + 10; INSERT INTO shown VALUES (9)"
+                                        + "; INSERT INTO part_1 VALUES (1); SELECT name FROM fired ORDER BY 1; COMMIT"))
+                .containsExactly("3", "edited", "instead");
+        assertThat(
+                        cluster.sql(
+                                "SET session_replication_role = replica; INSERT INTO part_1 VALUES (2); SELECT name FROM fired ORDER BY 1"))
+                .containsExactly("3", "deferred", "edited", "instead", "replica");
+        assertThat(
+                        cluster.sql(
+                                "SET ROLE owner; SELECT product(id) FROM note; SET ROLE auditor; SELECT product(id) FROM note"))
+                .containsExactly("2", "12");
+        assertThatThrownBy(() -> cluster.sql("INSERT INTO note VALUES (4, NULL)"))
+                .hasMessageContaining("note_pages_key");
+        assertThatThrownBy(() -> cluster.sql("INSERT INTO note VALUES (4, -2)"))
+                .hasMessageContaining("positive_check");
+    }
+}
