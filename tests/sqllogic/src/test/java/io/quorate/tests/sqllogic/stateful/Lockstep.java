@@ -16,14 +16,28 @@ import java.util.Set;
 final class Lockstep implements AutoCloseable {
     private static final String SETUP =
             """
-            DROP SCHEMA IF EXISTS one, two CASCADE; DROP DOMAIN IF EXISTS small, present;
+            DROP SCHEMA IF EXISTS one, two, audit CASCADE; DROP DOMAIN IF EXISTS small, present;
             DROP TYPE IF EXISTS mood; CREATE SCHEMA one; CREATE SCHEMA two;
             CREATE DOMAIN small AS int CHECK (VALUE < 8); CREATE DOMAIN present AS int NOT NULL;
-            CREATE TYPE mood AS ENUM ('sad', 'ok', 'glad'); SET search_path = one, public
+            CREATE TYPE mood AS ENUM ('sad', 'ok', 'glad'); SET search_path = one, public;
+            """
+                    + RoutineStatements.SETUP;
+
+    private static final String CALL = "(DO|CALL|SELECT one\\.f).*";
+
+    private static final String CALLS =
+            """
+            SELECT CASE prokind WHEN 'p' THEN 'CALL one.' ELSE 'SELECT one.' END || proname
+              || CASE pronargs WHEN 0 THEN '()' ELSE '(2)' END
+            FROM pg_proc WHERE pronamespace = 'one'::regnamespace AND prorettype <> 'trigger'::regtype ORDER BY 1
             """;
 
     /// Errors that depend on the rows. If several rows are bad, storage order decides which is reported.
     private static final Set<String> DATA_ERRORS = Set.of("21", "22", "23", "44");
+
+    /// The same errors, as PL/pgSQL names them.
+    static final String DATA_CONDITIONS =
+            "cardinality_violation OR data_exception OR integrity_constraint_violation OR with_check_option_violation";
 
     /// @param kind stays the same while the history is shrunk
     record Difference(String kind, String details) {}
@@ -81,10 +95,12 @@ final class Lockstep implements AutoCloseable {
     /// Quorate checks at the end of the statement. PostgreSQL also refuses more DDL for pending trigger events, and
     /// upserts that move a row to another partition.
     private static boolean isNotComparable(String sql, String state) {
+        boolean isCall = sql.matches(CALL);
         return state.equals("55006")
                 || state.equals("XX000")
-                || (state.equals("0A000") && sql.contains("DO UPDATE"))
-                || (state.equals("23505") && (sql.startsWith("UPDATE") || sql.startsWith("MERGE")));
+                || (state.equals("0A000") && (isCall || sql.contains("DO UPDATE")))
+                || (state.equals("23505")
+                        && (isCall || sql.startsWith("UPDATE") || sql.startsWith("MERGE")));
     }
 
     /// PostgreSQL 15 confuses a generated column's domain with its base type in some partitioned tables.
@@ -99,6 +115,10 @@ final class Lockstep implements AutoCloseable {
                 && !expected.equals(actual)) {
             // A change can be invalid for several reasons, which are checked in another order.
             return actual.matches("(0A|22|23|2B|42).*");
+        }
+        if (sql.matches(CALL) && expected.startsWith("42") && actual.matches("(2|44).*")) {
+            // PostgreSQL 15 analyzes a whole SQL body first; Quorate each statement before it runs.
+            return true;
         }
         if (expected.equals("428C9") && actual.startsWith("22")) {
             // Quorate coerces each constant as it binds it, so before it sees a later generated
@@ -128,6 +148,11 @@ final class Lockstep implements AutoCloseable {
 
     List<Table> tables() {
         return Table.readAll(postgres);
+    }
+
+    /// A statement that calls it, for each routine that is not a trigger function.
+    List<String> calls() {
+        return ((Answer.Rows) postgres.ask(CALLS)).rows();
     }
 
     boolean hasDiverged() {

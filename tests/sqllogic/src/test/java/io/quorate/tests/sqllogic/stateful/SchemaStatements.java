@@ -34,6 +34,7 @@ final class SchemaStatements {
                         List.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         false,
                         "");
         List<String> elements = new ArrayList<>(List.of("id int"));

@@ -36,7 +36,7 @@ final class Shrinker {
                                 "^(TABLE|SELECT)",
                                 "^(INSERT|UPDATE|DELETE|MERGE)",
                                 "^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE)"));
-        Pattern.compile("\\b[tv]\\d+\\b")
+        Pattern.compile("\\b[tvfg]\\d+\\b")
                 .matcher(String.join(" ", history))
                 .results()
                 .map(name -> "\\b" + name.group() + "(\\b|_)")

@@ -18,6 +18,7 @@ record Table(
         List<String> keys,
         List<String> indexes,
         List<String> constraints,
+        List<String> triggers,
         boolean hasDeferrableKey,
         String parent) {
     enum Kind {
@@ -42,11 +43,13 @@ record Table(
               (SELECT string_agg(i.relnamespace::regnamespace || '.' || i.relname, ';' ORDER BY i.relname)
                 FROM pg_index JOIN pg_class i ON i.oid = indexrelid WHERE indrelid = c.oid),
               (SELECT string_agg(conname, ';' ORDER BY conname)
-                FROM pg_constraint WHERE conrelid = c.oid AND contype <> 'p' AND conparentid = 0),
+                FROM pg_constraint WHERE conrelid = c.oid AND contype NOT IN ('p', 't') AND conparentid = 0),
+              (SELECT string_agg(tgname, ';' ORDER BY tgname) FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal),
               EXISTS (SELECT FROM pg_index WHERE NOT indimmediate AND (indrelid = c.oid OR relkind <> 'r')),
               (SELECT p.relnamespace::regnamespace || '.' || p.relname
                 FROM pg_inherits JOIN pg_class p ON p.oid = inhparent WHERE inhrelid = c.oid AND inhseqno = 1)
-            FROM pg_class c WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v') ORDER BY 1
+            FROM pg_class c WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v') AND relnamespace <> 'audit'::regnamespace
+            ORDER BY 1
             """;
 
     static List<Table> readAll(Answer.Source postgres) {
@@ -72,8 +75,9 @@ record Table(
                                 list(fields[3]),
                                 list(fields[4]),
                                 list(fields[5]),
-                                fields[6].equals("t"),
-                                String.join("", list(fields[7]))));
+                                list(fields[6]),
+                                fields[7].equals("t"),
+                                String.join("", list(fields[8]))));
             }
         }
         return tables;

@@ -3,7 +3,7 @@ package io.quorate.tests.sqllogic.stateful;
 import io.quorate.sql.compare.Chance;
 import java.util.List;
 
-/// One seeded session: DML, DDL, settings, transactions and savepoints. After each change, the contents of all
+/// One seeded session: DML, DDL, routines, triggers, settings, transactions and savepoints. After each change, the contents of all
 /// tables and views are compared.
 final class Workload {
     private static final int TABLES_MIN = 3;
@@ -11,6 +11,11 @@ final class Workload {
     private final Chance random;
     private final Lockstep both;
     private List<Table> tables = List.of();
+    private List<String> calls = List.of();
+
+    /// Half of the sessions have no routines and triggers, which would keep their statements off the fast paths.
+    private final boolean hasRoutines;
+
     private boolean inTransaction;
 
     /// On a cluster, changing a table after a read at this level fails with 40001.
@@ -23,6 +28,7 @@ final class Workload {
     Workload(long seed, Lockstep both) {
         this.random = new Chance(seed, 0);
         this.both = both;
+        hasRoutines = seed % 2 == 0;
     }
 
     void run(int statements) {
@@ -55,12 +61,25 @@ final class Workload {
             attempt(setting());
         } else if (choice < (inTransaction ? 38 : 25)) {
             control();
+        } else if (hasRoutines && choice < 58 && choice >= 38) {
+            routine(choice < 49 && !repeatableRead);
         } else if (choice < 88) {
             if (attempt(new DataStatements(random, tables).change())) {
                 compareContents();
             }
         } else {
             attempt(new DataStatements(random, tables).query());
+        }
+    }
+
+    private void routine(boolean defines) {
+        RoutineStatements routines = new RoutineStatements(random, tables, generated);
+        if (defines) {
+            if (attempt(routines.define(calls))) {
+                refresh();
+            }
+        } else if (attempt(routines.call(calls))) {
+            compareContents();
         }
     }
 
@@ -143,11 +162,15 @@ final class Workload {
     private void refresh() {
         if (!both.hasDiverged()) {
             tables = both.tables();
+            calls = hasRoutines ? both.calls() : calls;
             compareContents();
         }
     }
 
     private void compareContents() {
         tables.forEach(table -> both.run("TABLE " + table.name()));
+        if (hasRoutines) {
+            both.run(RoutineStatements.TAKE_LOG);
+        }
     }
 }
