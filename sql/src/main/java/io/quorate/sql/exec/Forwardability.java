@@ -21,6 +21,8 @@ public final class Forwardability {
     private final AtomicInteger pausedRuns = new AtomicInteger();
     private volatile int pause = 1;
     private volatile List<TypedLiteral> literals = List.of();
+    private volatile NestedTables nested = NestedTables.NONE;
+    private volatile boolean hasRunStatements;
 
     Forwardability(PhysicalPlan plan) {
         isSuited =
@@ -52,6 +54,28 @@ public final class Forwardability {
             }
         }
         return true;
+    }
+
+    /// Whether a delegate can run the plan, and soon enough.
+    public boolean isSuited() {
+        return isSuited;
+    }
+
+    /// Those of the last run on this node, as a guess for the next.
+    public NestedTables nested() {
+        return nested;
+    }
+
+    public void noteNested(NestedTables used) {
+        if (nested.equals(used)) {
+            return;
+        }
+        nested = used;
+        if (!hasRunStatements) {
+            // So far it was sent without these tables, which explains its refusals.
+            hasRunStatements = true;
+            pausedRuns.set(0);
+        }
     }
 
     /// Whether this run should be forwarded; counts it.

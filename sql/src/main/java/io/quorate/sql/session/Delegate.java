@@ -25,6 +25,7 @@ final class Delegate implements AutoCloseable {
     private static final int KEPT_CHARACTERS_MAX = 64 << 10;
 
     private final SessionParts parts;
+    private final boolean hasTemporary;
     private final Deque<String> kept = new ArrayDeque<>();
     private int keptCharacters;
 
@@ -49,6 +50,7 @@ final class Delegate implements AutoCloseable {
     }
 
     Delegate(Services services, SessionLogin login, SessionKey key) {
+        hasTemporary = key.hasTemporary();
         Map<String, String> settings = new TreeMap<>(key.settings());
         // A table that is being changed is for the gateway to wait for.
         settings.put("lock_timeout", "1");
@@ -67,6 +69,11 @@ final class Delegate implements AutoCloseable {
 
     SessionParts parts() {
         return parts;
+    }
+
+    /// Whether the gateway's session has temporary objects, to which a name in a routine may refer.
+    boolean hasTemporary() {
+        return hasTemporary;
     }
 
     /// Throws if it cannot be prepared as the gateway has it.

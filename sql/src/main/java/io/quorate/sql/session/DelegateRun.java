@@ -11,11 +11,13 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
+import io.quorate.sql.session.body.SessionBodies.Allowed;
 import io.quorate.sql.session.forward.ForwardReply;
 import io.quorate.sql.session.forward.ForwardReply.Ending;
 import io.quorate.sql.session.forward.ForwardReply.Result;
@@ -147,7 +149,11 @@ final class DelegateRun {
                                         options.isolation(),
                                         isOptimistic ? LockMode.OPTIMISTIC : LockMode.PESSIMISTIC,
                                         options.readOnly(),
-                                        isOptimistic,
+                                        isOptimistic
+                                                && !request.calls()
+                                                        .getFirst()
+                                                        .nested()
+                                                        .ranStatements(),
                                         0),
                                 receipt);
                 yield whole.transaction();
@@ -219,7 +225,10 @@ final class DelegateRun {
         }
         isMisplaced |=
                 results.isEmpty()
-                        && leaders.of(plan) instanceof TableLeaders.On(NodeId leader)
+                        && leaders.of(
+                                        TableLeaders.tablesOf(
+                                                plan, call.nested(), parts.session().schema()))
+                                instanceof TableLeaders.On(NodeId leader)
                         && !leader.equals(node);
         // Planning does not count, or a plan that is slow to make would never reach the cache.
         parts.cancels().limit(request.limitMillis() * NANOS_PER_MILLI);
@@ -228,6 +237,8 @@ final class DelegateRun {
         }
         RowBytes rows = new RowBytes(columns);
         DeferredChecks.Mark earlierChecks = transactions.deferred().mark();
+        parts.bodies().allow(allowedFor(call));
+        parts.session().nestedTables().start();
         long affectedRows;
         try (StatementResult result = parts.runner().run(statement, false, Forwarding.NONE)) {
             // A query with more rows than the client fetches has to stay open.
@@ -243,6 +254,7 @@ final class DelegateRun {
         requireTransferable();
         ByteSlice checks =
                 leaf == null ? ByteSlice.EMPTY : transactions.deferred().encodeSince(earlierChecks);
+        requireCovered(call, parts.session().nestedTables().end(), checks);
         rowBytesLeft -= rows.length() + checks.length();
         return new Result(
                 affectedRows,
@@ -255,6 +267,26 @@ final class DelegateRun {
                                 Check.present(statement.lastPlan(), "it has run").physical(),
                                 explain,
                                 meter));
+    }
+
+    private Allowed allowedFor(Call call) {
+        if (delegate.hasTemporary()) {
+            return Allowed.NOTHING;
+        }
+        // Siblings share one snapshot, but each statement of a routine needs its own.
+        boolean hasSiblings = request.scope() instanceof InLeaf scope && scope.hasSiblings();
+        return call.nested().ranStatements() && !hasSiblings
+                ? Allowed.STATEMENTS
+                : Allowed.EXPRESSIONS;
+    }
+
+    /// The root of a leaf has locked, pinned and seeded the tables that it expected, so the routines must have used just those.
+    /// It has no plans for their deferred checks.
+    private void requireCovered(Call call, NestedTables used, ByteSlice checks) {
+        if (leaf != null
+                && (!used.equals(call.nested()) || (used.ranStatements() && checks.length() > 0))) {
+            throw GatewayOnly.error();
+        }
     }
 
     private void keep(@Nullable Object[] row, RowBytes rows) {

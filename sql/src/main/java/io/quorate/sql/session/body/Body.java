@@ -45,6 +45,7 @@ import io.quorate.sql.session.prepared.SelectInto;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.runner.Forwarding;
+import io.quorate.sql.session.runner.GatewayOnly;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementResult;
@@ -262,11 +263,12 @@ final class Body implements BodyRunner {
         if (bound == null) {
             bound = validate(plan, version, variables);
         }
+        requireFreshLiterals(bound);
         SimpleExpression simple = bound.simple();
         if (simple == null) {
             return evaluateQuery(plan, variables);
         }
-        if (simple.callsRoutine() && !transactions.isDelegate()) {
+        if (simple.callsRoutine()) {
             suspendCaller();
             transactions.forStatement(session.schema());
         }
@@ -278,6 +280,13 @@ final class Body implements BodyRunner {
                         .evaluate(Frame.ofExpressions(calls(version)), variables.values());
         plan.gave(simple.type());
         return value;
+    }
+
+    /// A delegate serves many sessions, so it may have read a literal such as `'now'` for another.
+    private void requireFreshLiterals(BodyPlan.Bound bound) {
+        if (transactions.isDelegate() && !bound.readsAlike(session)) {
+            throw GatewayOnly.error();
+        }
     }
 
     private BodyPlan.Bound validate(BodyPlan plan, long version, Variables variables) {
@@ -382,7 +391,12 @@ final class Body implements BodyRunner {
                                     bodies.planner(),
                                     session.settings().forStatements().planCacheMode(),
                                     values);
+                    requireFreshLiterals(bound);
+                    if (transactions.isDelegate() && !compiled.forwardability().isSuited()) {
+                        throw GatewayOnly.error();
+                    }
                     admit(plan, compiled.physical(), schema);
+                    session.nestedTables().add(compiled.physical());
                     return compiled;
                 },
                 values,
@@ -455,6 +469,7 @@ final class Body implements BodyRunner {
     }
 
     private StatementHandle prepareUtility(BodyStatement statement, Variables variables) {
+        ClientStatements client = bodies.client();
         BodyRules.requireAllowed(statement);
         requireWrites(() -> BodyRules.commandOf(statement));
         Statement tree = statement.tree();
@@ -469,7 +484,7 @@ final class Body implements BodyRunner {
         return bodies.planner()
                 .withVariables(
                         BodyRules.takesVariables(tree) ? inScope(variables) : null,
-                        () -> bodies.client().prepareUtility(statement.text(), tree));
+                        () -> client.prepareUtility(statement.text(), tree));
     }
 
     /// The number at the end of a command tag.
@@ -566,8 +581,14 @@ final class Body implements BodyRunner {
                         : client.portals().open(description, planned));
     }
 
-    private void beginStatement() {
+    /// Cursors belong to the client's session.
+    private void beginCursorStatement() {
         ClientStatements _ = bodies.client();
+        beginStatement();
+    }
+
+    private void beginStatement() {
+        bodies.requireStatements();
         Cancellation.step();
         suspendCaller();
     }
@@ -618,7 +639,7 @@ final class Body implements BodyRunner {
     @Override
     public String openCursor(
             @Nullable String name, BodyStatement query, Variables variables, boolean scrolls) {
-        beginStatement();
+        beginCursorStatement();
         runner.requireSessionTransaction();
         try {
             Opened opened = portalOf(query, variables);
@@ -630,13 +651,13 @@ final class Body implements BodyRunner {
 
     @Override
     public boolean hasCursor(String name) {
-        beginStatement();
+        beginCursorStatement();
         return bodies.cursors().has(name);
     }
 
     @Override
     public Result fetch(UtilityStatement.Fetch fetch, RowSink sink) {
-        beginStatement();
+        beginCursorStatement();
         runner.requireSessionTransaction();
         NamedPortal cursor = bodies.cursors().move(fetch.cursor().text());
         List<OutputColumn> columns =
@@ -674,7 +695,7 @@ final class Body implements BodyRunner {
 
     @Override
     public void closeCursor(String name) {
-        beginStatement();
+        beginCursorStatement();
         runner.requireSessionTransaction();
         bodies.cursors().close(name);
     }
@@ -684,7 +705,8 @@ final class Body implements BodyRunner {
     @Override
     public @Nullable QuorateException attempt(
             Runnable work, Predicate<QuorateException> isHandled) {
-        beginStatement();
+        Cancellation.step();
+        suspendCaller();
         int index = transactions.savepointCount();
         int earlier =
                 transactions.current() instanceof NestingTransaction open
@@ -700,6 +722,11 @@ final class Body implements BodyRunner {
         } catch (QuorateException error) {
             if (!BodyRules.mayHandle(error, transactions) || !isHandled.test(error)) {
                 throw error;
+            }
+            if (transactions.isDelegate()) {
+                // The error may be the delegate's own, and a leaf must not release its root's
+                // locks.
+                throw GatewayOnly.error();
             }
             Cancellation.check();
             transactions.rollbackTo(index);

@@ -19,6 +19,8 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.session.plancache.PlanChoice;
 import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.cast.TypedLiteral;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -87,6 +89,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
             return known;
         }
         List<Variable> used = new ArrayList<>();
+        OpenLiterals literals = OpenLiterals.none();
         Supplier<ParameterTypes> parameters =
                 () -> {
                     used.clear();
@@ -99,14 +102,14 @@ final class BodyPlan implements BodyStatement, BodyExpression {
                         (binder, context) ->
                                 part == null
                                         ? binder.bindWithPrivileges(
-                                                tree, context, parameters, OpenLiterals.none())
+                                                tree, context, parameters, literals)
                                         : binder.bindAssignment(
                                                 part.variable(),
                                                 part.target(),
                                                 part.value(),
                                                 context,
                                                 parameters.get()));
-        known = new Bound(tree, recorded, path, used);
+        known = new Bound(tree, recorded, path, used, literals.typed());
         bound = known;
         return known;
     }
@@ -117,6 +120,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
         private final Recorded<Binder.Bound> recorded;
         private final List<String> searchPath;
         private final Variable[] used;
+        private final List<TypedLiteral> literals;
         private final @Nullable Object[] shapes;
         private final PlanChoice choice = new PlanChoice();
         private @Nullable CompiledPlan generic;
@@ -128,7 +132,9 @@ final class BodyPlan implements BodyStatement, BodyExpression {
                 Statement tree,
                 Recorded<Binder.Bound> recorded,
                 List<String> searchPath,
-                List<Variable> used) {
+                List<Variable> used,
+                List<TypedLiteral> literals) {
+            this.literals = literals;
             this.tree = tree;
             this.recorded = recorded;
             this.searchPath = searchPath;
@@ -148,6 +154,12 @@ final class BodyPlan implements BodyStatement, BodyExpression {
                 }
             }
             return true;
+        }
+
+        /// Whether its literals would have the same values if it were bound now.
+        boolean readsAlike(SessionScope session) {
+            return literals.isEmpty()
+                    || literals.stream().allMatch(literal -> literal.readsAlike(session.format()));
         }
 
         BoundStatement statement() {

@@ -25,6 +25,9 @@ public final class SessionBodies implements Bodies {
     /// This many fit the launcher's stack of 8 MiB. On a smaller one, an overflow ends in the same error.
     static final int DEPTH_MAX = 1_000;
 
+    /// A delegate runs on a thread with a smaller stack.
+    private static final int DELEGATE_DEPTH_MAX = 16;
+
     private final SessionScope session;
     private final StatementRunner runner;
     private final StatementPlanner planner;
@@ -36,6 +39,7 @@ public final class SessionBodies implements Bodies {
     /// Null in a delegate.
     private @Nullable ClientStatements client;
 
+    private Allowed allowed = Allowed.STATEMENTS;
     private @Nullable Body innermost;
 
     // What `namesVersion` stands for.
@@ -44,6 +48,13 @@ public final class SessionBodies implements Bodies {
     private @Nullable Schema schema;
     private List<String> searchPath = List.of();
     private @Nullable Principal principal;
+
+    /// What the routines of a forwarded statement may do. Anything else sends it back to its gateway.
+    public enum Allowed {
+        NOTHING,
+        EXPRESSIONS,
+        STATEMENTS
+    }
 
     public SessionBodies(
             SessionScope session,
@@ -61,9 +72,14 @@ public final class SessionBodies implements Bodies {
         cursors = new BodyCursors(sessionCursors, session.transactions());
     }
 
-    /// Without it, statements in routines go back to their gateway.
+    /// Without it, utility statements and cursors in routines go back to their gateway.
     public void serve(ClientStatements statements) {
         client = statements;
+    }
+
+    /// For a delegate's next statement.
+    public void allow(Allowed next) {
+        allowed = next;
     }
 
     @Override
@@ -88,6 +104,12 @@ public final class SessionBodies implements Bodies {
             throw new QuorateException(
                             ErrorCode.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
                     .withDetail("Calls of routines can be nested " + DEPTH_MAX + " deep.");
+        }
+        if (allowed == Allowed.NOTHING
+                || (client == null
+                        && innermost != null
+                        && innermost.depth() >= DELEGATE_DEPTH_MAX)) {
+            throw GatewayOnly.error();
         }
         Cancellation.step();
         Body body = new Body(this, innermost, caller, kind);
@@ -125,7 +147,13 @@ public final class SessionBodies implements Bodies {
         mayHaveChanged = true;
     }
 
-    /// Throws in a delegate: its gateway has locked and pinned only the tables of the statement that it sent.
+    void requireStatements() {
+        if (allowed != Allowed.STATEMENTS) {
+            throw GatewayOnly.error();
+        }
+    }
+
+    /// Throws in a delegate.
     ClientStatements client() {
         if (client == null) {
             throw GatewayOnly.error();

@@ -2,6 +2,7 @@ package io.quorate.sql.session.forward;
 
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.locking.PlanLocks;
 import io.quorate.sql.session.prepared.StatementPlanner;
@@ -45,12 +46,15 @@ final class Batch {
         PhysicalPlan physical = planner.authorize(plan).physical();
         transactions.requireWritable(physical, physical.kind().name());
 
-        if (!plan.reads().holdWithoutTemporary(schema)) {
+        NestedTables nested = plan.forwardability().nested();
+        if (!plan.reads().holdWithoutTemporary(schema)
+                || (nested.ranStatements() && schema.temporaryNamespace() != null)
+                || (nested.writes() && transactions.isReadOnly())) {
             return null;
         }
-        return physical.writes() && !transactions.deferred().hasDefaultModes()
+        return (physical.writes() || nested.writes()) && !transactions.deferred().hasDefaultModes()
                 ? null
-                : Candidate.of(invocation, plan, session.format());
+                : Candidate.of(invocation, plan, nested, schema, session.format());
     }
 
     /// False if it does not fit, or would have to wait for a table.
@@ -64,7 +68,11 @@ final class Batch {
             isAdmitted =
                     bytes <= BYTES_MAX
                             && PlanLocks.tryTake(plan, transactions.locks())
-                            && transactions.guard().admitForwarded(schema, plan);
+                            && transactions
+                                    .guard()
+                                    .admitForwarded(
+                                            schema, plan.access().scanned(), plan.changedTables())
+                            && admit(statement.call().nested());
         } finally {
             if (!isAdmitted) {
                 restore(mark);
@@ -75,6 +83,17 @@ final class Batch {
             marks.add(mark);
         }
         return isAdmitted;
+    }
+
+    private boolean admit(NestedTables nested) {
+        return !nested.ranStatements()
+                || (PlanLocks.tryTake(nested, transactions.locks())
+                        && transactions
+                                .guard()
+                                .admitForwarded(
+                                        schema,
+                                        nested.scannedIn(schema),
+                                        nested.changedIn(schema)));
     }
 
     /// Drops the later statements with their table locks and pins. They take them again in their turn.

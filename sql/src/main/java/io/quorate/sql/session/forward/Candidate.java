@@ -1,7 +1,10 @@
 package io.quorate.sql.session.forward;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.ForwardedResult;
@@ -12,12 +15,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A statement that may be forwarded.
-record Candidate(StatementHandle handle, CompiledPlan plan, ForwardRequest.Call call) {
+///
+/// @param tables as [TableLeaders#tablesOf] lists them
+record Candidate(
+        StatementHandle handle,
+        CompiledPlan plan,
+        List<TableDescriptor> tables,
+        ForwardRequest.Call call) {
     /// Of its text and values. Parsing a longer one twice costs more than its round trips.
     static final int BYTES_MAX = 64 << 10;
 
     /// Null if it has to run on the gateway.
-    static @Nullable Candidate of(Invocation invocation, CompiledPlan plan, SessionFormat format) {
+    static @Nullable Candidate of(
+            Invocation invocation,
+            CompiledPlan plan,
+            NestedTables nested,
+            Schema schema,
+            SessionFormat format) {
         StatementHandle handle = invocation.handle();
         PhysicalPlan physical = plan.physical();
         List<SqlType> parameters = handle.parameters();
@@ -28,7 +42,7 @@ record Candidate(StatementHandle handle, CompiledPlan plan, ForwardRequest.Call 
                         + (parameters.isEmpty() ? 0 : ValueSize.ofRow(invocation.values()));
         if (bytes > BYTES_MAX
                 // It locks only the rows that are fetched.
-                || (isQuery && physical.writes() && invocation.rowsMax() > 0)
+                || (isQuery && (physical.writes() || nested.writes()) && invocation.rowsMax() > 0)
                 || !areSupported(parameters)
                 || !areSupported(columns)
                 || !handle.readsAlike(format)
@@ -40,12 +54,14 @@ record Candidate(StatementHandle handle, CompiledPlan plan, ForwardRequest.Call 
         return new Candidate(
                 handle,
                 plan,
+                TableLeaders.tablesOf(physical, nested, schema),
                 new ForwardRequest.Call(
                         handle.source(),
                         RowBytes.oidsOf(parameters),
                         values.bytes(),
                         RowBytes.oidsOf(columns),
-                        isQuery ? invocation.rowsMax() : 0));
+                        isQuery ? invocation.rowsMax() : 0,
+                        nested));
     }
 
     private static boolean areSupported(List<SqlType> types) {
@@ -55,6 +71,11 @@ record Candidate(StatementHandle handle, CompiledPlan plan, ForwardRequest.Call 
             }
         }
         return true;
+    }
+
+    /// Whether it or its routines are expected to write or lock rows.
+    boolean writes() {
+        return plan.physical().writes() || call.nested().writes();
     }
 
     int bytes() {

@@ -1,6 +1,7 @@
 package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
@@ -37,10 +38,12 @@ public record ForwardRequest(
 
     /// @param values as [RowBytes] writes them
     /// @param columnTypes the oids that the gateway expects
+    /// @param nested what the gateway expects its routines to use
     public record Call(
             String sql,
             List<Integer> parameterTypes,
             ByteSlice values,
             List<Integer> columnTypes,
-            int rowsMax) {}
+            int rowsMax,
+            NestedTables nested) {}
 }

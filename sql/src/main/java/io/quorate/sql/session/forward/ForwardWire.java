@@ -6,6 +6,8 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Network;
+import io.quorate.sql.exec.NestedTables;
+import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.explain.PlanPrinter;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
@@ -36,6 +38,7 @@ public final class ForwardWire {
             new Network.Service<>("forward", new Requests(), new Replies());
 
     private static final int VERSION = 1;
+    private static final List<TableLockMode> MODES = List.of(TableLockMode.values());
 
     private ForwardWire() {}
 
@@ -85,6 +88,7 @@ public final class ForwardWire {
                         out.putBytes(call.values());
                         putList(call.columnTypes(), out, out::putInt);
                         out.putVarInt(call.rowsMax());
+                        putNested(call.nested(), out);
                     });
             PlanReport.Format explain = request.explain();
             out.putBoolean(explain != null);
@@ -121,7 +125,8 @@ public final class ForwardWire {
                                             getList(in, in::getInt),
                                             in.getBytes(),
                                             getList(in, in::getInt),
-                                            in.getVarInt())),
+                                            in.getVarInt(),
+                                            getNested(in))),
                     in.getBoolean()
                             ? new PlanReport.Format(
                                     new PlanPrinter.Style(
@@ -198,6 +203,44 @@ public final class ForwardWire {
             }
             return ENDINGS.get(number);
         }
+    }
+
+    private static void putNested(NestedTables nested, ByteWriter out) {
+        out.putBoolean(nested.ranStatements());
+        if (nested.ranStatements()) {
+            out.putBoolean(nested.writes());
+            out.putBoolean(nested.locksOnDemand());
+            putList(nested.changed(), out, out::putVarLong);
+            putList(nested.scanned(), out, out::putVarLong);
+            putList(
+                    nested.locks(),
+                    out,
+                    lock -> {
+                        out.putVarLong(lock.table());
+                        out.putByte(MODES.indexOf(lock.mode()));
+                    });
+        }
+    }
+
+    private static NestedTables getNested(ByteReader in) {
+        if (!in.getBoolean()) {
+            return NestedTables.NONE;
+        }
+        return new NestedTables(
+                true,
+                in.getBoolean(),
+                in.getBoolean(),
+                getList(in, in::getVarLong),
+                getList(in, in::getVarLong),
+                getList(in, () -> new NestedTables.Lock(in.getVarLong(), getMode(in))));
+    }
+
+    private static TableLockMode getMode(ByteReader in) {
+        int number = in.getByte();
+        if (number >= MODES.size()) {
+            throw new CorruptBytes("a table lock of mode " + number);
+        }
+        return MODES.get(number);
     }
 
     private static void putSequences(SequenceState state, ByteWriter out) {

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.Forwardability;
 import io.quorate.sql.exec.GatewayRuns;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.Pipeline.Upcoming;
@@ -97,6 +98,9 @@ public final class Forwarder implements TransactionListener {
 
     private long roundTripsBefore;
 
+    /// Of the last statement, if it runs here and the tables of its routines are not reported yet.
+    private @Nullable Forwardability observed;
+
     private record Ahead(String source, ForwardedResult result) {}
 
     /// @param hasOnePortal whether no other portal is open, which could read between the statements of a pipeline
@@ -147,6 +151,9 @@ public final class Forwarder implements TransactionListener {
             Schema schema,
             boolean standsAlone,
             PlanReport.@Nullable Format explain) {
+        if (transactions.isInRoutine()) {
+            return null;
+        }
         endMeasurement();
         if (!node.isEnabled() || !session.settings().forStatements().forwards()) {
             return null;
@@ -158,7 +165,21 @@ public final class Forwarder implements TransactionListener {
         CompiledPlan plan =
                 statements.planner().pruned(generic, invocation.handle(), invocation.values());
 
-        Location location = node.leaders().of(plan.physical());
+        ForwardedResult result = forward(invocation, plan, schema, standsAlone, explain);
+        if (result == null && schema.temporaryNamespace() == null) {
+            observed = plan.forwardability();
+            session.nestedTables().start();
+        }
+        return result;
+    }
+
+    private @Nullable ForwardedResult forward(
+            Invocation invocation,
+            CompiledPlan plan,
+            Schema schema,
+            boolean standsAlone,
+            PlanReport.@Nullable Format explain) {
+        Location location = node.leaders().of(plan, schema);
         boolean looksAhead = !standsAlone && explain == null;
         boolean isWorthTrying =
                 location instanceof On(NodeId leader)
@@ -182,11 +203,12 @@ public final class Forwarder implements TransactionListener {
             return null;
         } else {
             Candidate first = batch.check(invocation, plan);
-            if (first == null) {
+            // Another session may just have reported that its routines use no table.
+            if (first == null || first.tables().isEmpty()) {
                 return null;
             }
             result =
-                    standsAlone && plan.physical().writes()
+                    standsAlone && first.writes()
                             ? runWhole(first, leader, schema, explain)
                             : runInLeaf(first, following, batch, leader, schema, explain);
         }
@@ -208,6 +230,9 @@ public final class Forwarder implements TransactionListener {
 
     /// A read or lock of one key is a lighter request than a forwarded statement.
     private boolean takesOneHopHere(CompiledPlan plan) {
+        if (plan.forwardability().nested().ranStatements()) {
+            return false;
+        }
         Transaction open = transactions.current();
         boolean hasStarted = open != null && open.startedAt() != null;
         if (plan.isPointQuery() && !plan.physical().writes()) {
@@ -222,6 +247,10 @@ public final class Forwarder implements TransactionListener {
     }
 
     private void endMeasurement() {
+        if (observed != null) {
+            observed.noteNested(session.nestedTables().end());
+            observed = null;
+        }
         if (measured != null) {
             measured.record(RoundTrips.soFar() - roundTripsBefore);
             measured = null;
@@ -257,7 +286,7 @@ public final class Forwarder implements TransactionListener {
                 batch,
                 following,
                 STATEMENTS_MAX,
-                next -> there.equals(node.leaders().of(next)),
+                next -> there.equals(node.leaders().of(next, schema)),
                 schema);
         return keep(batch, leaves.runOn(leader, batch.statements(), schema, explain));
     }
@@ -272,11 +301,12 @@ public final class Forwarder implements TransactionListener {
         // it draws from.
         boolean mayWrite =
                 node.leaves().hasPrimary(transactions.forLeaves(schema)) && lastPlan != null;
-        Predicate<PhysicalPlan> isWanted =
+        Predicate<CompiledPlan> isWanted =
                 each ->
-                        (mayWrite || !each.writes())
-                                && !(node.leaders().of(each) instanceof Unknown);
-        Candidate first = isWanted.test(plan.physical()) ? batch.check(invocation, plan) : null;
+                        (mayWrite || !each.physical().writes())
+                                && !each.forwardability().nested().ranStatements()
+                                && !(node.leaders().of(each, schema) instanceof Unknown);
+        Candidate first = isWanted.test(plan) ? batch.check(invocation, plan) : null;
         ForwardedResult result = null;
         if (first != null && batch.add(first)) {
             extend(batch, following, SIBLINGS_MAX, isWanted, schema);
@@ -333,7 +363,7 @@ public final class Forwarder implements TransactionListener {
             Batch batch,
             Iterator<Upcoming> following,
             int countMax,
-            Predicate<PhysicalPlan> isWanted,
+            Predicate<CompiledPlan> isWanted,
             Schema schema) {
         // Waiting for them and planning them counts against the first one's timeout.
         Clock clock = node.env().clock();
@@ -354,7 +384,7 @@ public final class Forwarder implements TransactionListener {
     }
 
     private @Nullable Candidate candidateOf(
-            Upcoming upcoming, Batch batch, Predicate<PhysicalPlan> isWanted, Schema schema) {
+            Upcoming upcoming, Batch batch, Predicate<CompiledPlan> isWanted, Schema schema) {
         long bytes = upcoming.sql().length();
         for (ByteSlice value : upcoming.values()) {
             bytes += value == null ? 0 : value.length();
@@ -383,7 +413,7 @@ public final class Forwarder implements TransactionListener {
                                 session.format());
         Invocation invocation = new Invocation(handle, values, upcoming.rowsMax());
         CompiledPlan pruned = statements.planner().pruned(plan, handle, invocation.values());
-        return isWanted.test(pruned.physical()) ? batch.check(invocation, pruned) : null;
+        return isWanted.test(pruned) ? batch.check(invocation, pruned) : null;
     }
 
     /// Returns the first result, and keeps the others for their statements.
@@ -412,6 +442,9 @@ public final class Forwarder implements TransactionListener {
     /// After an error: the statements that ran ahead are undone with the one that failed.
     public void dropAhead() {
         ahead.clear();
+        // It may have failed before it reached all its tables.
+        observed = null;
+        session.nestedTables().clear();
     }
 
     @Override

@@ -5,8 +5,9 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
-import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.txn.internal.LeafTransactions;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +62,9 @@ public final class ForwardingNode {
         return here.apply(request);
     }
 
-    /// @param plan of the first statement
-    CallResult<ForwardReply> call(NodeId node, ForwardRequest request, PhysicalPlan plan) {
+    /// @param tables of the first statement
+    CallResult<ForwardReply> call(
+            NodeId node, ForwardRequest request, List<TableDescriptor> tables) {
         long beganNanos = env.clock().nanos();
         CallResult<ForwardReply> result =
                 env.network().call(node, ForwardWire.SERVICE, request, ForwardWire.CALL_NANOS);
@@ -70,7 +72,7 @@ public final class ForwardingNode {
                 && !reply.isMisplaced()) {
             lastCallNanos = env.clock().nanos() - beganNanos;
         } else if (!Cancellation.isWanted()) {
-            leaders.doubt(plan);
+            leaders.doubt(tables);
         }
         return result;
     }

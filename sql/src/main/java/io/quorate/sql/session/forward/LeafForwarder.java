@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.SequenceCache.Values;
@@ -81,11 +80,12 @@ final class LeafForwarder {
                             transactions.hiddenRows(),
                             explain);
             CompiledPlan first = statements.getFirst().plan();
+            List<TableDescriptor> tables = statements.getFirst().tables();
             long askedNanos = node.env().clock().bootNanos();
             CallResult<ForwardReply> called =
                     sharesLocks(root, statements)
-                            ? callForLocks(target, request, first.physical(), fork)
-                            : node.call(target, request, first.physical());
+                            ? callForLocks(target, request, tables, fork)
+                            : node.call(target, request, tables);
             if (!(called instanceof CallResult.Answered<ForwardReply>(ForwardReply reply))) {
                 node.count(0, true);
                 return List.of();
@@ -120,15 +120,15 @@ final class LeafForwarder {
     private static boolean sharesLocks(Transaction root, List<Candidate> statements) {
         return root.startedAt() != null
                 && !root.isOptimistic()
-                && statements.stream().anyMatch(each -> each.plan().physical().writes());
+                && statements.stream().anyMatch(Candidate::writes);
     }
 
     /// After a cancel it still waits briefly for the reply, and discards it.
     private CallResult<ForwardReply> callForLocks(
-            NodeId target, ForwardRequest request, PhysicalPlan plan, Fork fork) {
+            NodeId target, ForwardRequest request, List<TableDescriptor> tables, Fork fork) {
         Promise<CallResult<ForwardReply>> result = new Promise<>();
         if (Cancellation.seeThrough(
-                node.env(), "forward", () -> result.complete(node.call(target, request, plan)))) {
+                node.env(), "forward", () -> result.complete(node.call(target, request, tables)))) {
             return result.await();
         }
         Cancellation.ignore(() -> result.await(node.env(), CANCEL_WAIT_NANOS));
@@ -254,7 +254,7 @@ final class LeafForwarder {
         Set<Long> seen = new HashSet<>();
         List<KeyRange> ranges = new ArrayList<>();
         for (Candidate statement : statements) {
-            for (TableDescriptor table : TableLeaders.tablesOf(statement.plan().physical())) {
+            for (TableDescriptor table : statement.tables()) {
                 if (seen.add(table.oid())) {
                     ranges.addAll(
                             Keys.ofTable(

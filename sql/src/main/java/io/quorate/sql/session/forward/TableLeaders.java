@@ -6,7 +6,10 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionLocation;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.row.Keys;
 import java.util.ArrayList;
@@ -76,22 +79,31 @@ public final class TableLeaders {
         this.nodes = nodes;
     }
 
-    /// The tables that a plan may read, lock or write; some perhaps twice.
-    static List<TableDescriptor> tablesOf(PhysicalPlan plan) {
+    /// The tables that a plan and its routines may read, lock or write; the written ones first, some perhaps twice.
+    public static List<TableDescriptor> tablesOf(
+            PhysicalPlan plan, NestedTables nested, Schema schema) {
         List<TableDescriptor> changed = plan.changedTables();
-        if (changed.isEmpty()) {
+        if (changed.isEmpty() && !nested.ranStatements()) {
             return plan.access().scanned();
         }
         List<TableDescriptor> all = new ArrayList<>(changed);
+        if (nested.ranStatements()) {
+            all.addAll(nested.changedIn(schema));
+            all.addAll(nested.scannedIn(schema));
+        }
         all.addAll(plan.access().scanned());
         return all;
     }
 
-    public Location of(PhysicalPlan plan) {
+    Location of(CompiledPlan plan, Schema schema) {
+        return of(tablesOf(plan.physical(), plan.forwardability().nested(), schema));
+    }
+
+    public Location of(List<TableDescriptor> used) {
         long now = env.clock().nanos();
         Location all = null;
         boolean isKnown = true;
-        for (TableDescriptor table : tablesOf(plan)) {
+        for (TableDescriptor table : used) {
             Location location = of(table, now);
             isKnown &= !(location instanceof Unknown);
             all = all == null || all.equals(location) ? location : Location.SCATTERED;
@@ -99,9 +111,9 @@ public final class TableLeaders {
         return all == null || !isKnown ? Location.UNKNOWN : all;
     }
 
-    /// The node did not answer, or does not lead the plan's tables. They are unknown until their regions have been asked.
-    void doubt(PhysicalPlan plan) {
-        for (TableDescriptor table : tablesOf(plan)) {
+    /// The node did not answer, or does not lead the tables. They are unknown until their regions have been asked.
+    void doubt(List<TableDescriptor> used) {
+        for (TableDescriptor table : used) {
             Entry entry = tables.get(table.oid());
             if (entry != null) {
                 entry.isDoubted = true;

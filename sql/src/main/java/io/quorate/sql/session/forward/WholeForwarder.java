@@ -48,11 +48,12 @@ final class WholeForwarder {
         boolean isOptimistic =
                 session.transactions().lockMode() == LockMode.OPTIMISTIC
                         || (!plan.access().locksRows()
+                                && !statement.call().nested().ranStatements()
                                 && !statement.plan().contention().claimLockingRun()
                                 && node.env().allows(Shortcut.OPTIMISTIC_FIRST));
         TableDescriptor table =
                 Check.present(
-                        schema.table(TableLeaders.tablesOf(plan).getFirst().oid()),
+                        schema.table(statement.tables().getFirst().oid()),
                         "a plan's table is in its schema");
         Receipt receipt = node.leaves().openReceipt(Keys.receiptsOf(table));
         if (receipt == null) {
@@ -66,7 +67,8 @@ final class WholeForwarder {
                         sequences.state(schema),
                         0,
                         explain);
-        ForwardReply reply = replyOf(node.call(target, request, plan), request, receipt);
+        ForwardReply reply =
+                replyOf(node.call(target, request, statement.tables()), request, receipt);
         sequences.continueFrom(reply.sequences(), schema);
         node.count(reply.results().size(), reply.results().isEmpty());
         if (reply.results().isEmpty()) {

@@ -3,6 +3,7 @@ package io.quorate.sql.session.locking;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
@@ -16,12 +17,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The table locks of a statement with a plan, in PostgreSQL's modes. Those for foreign keys are taken up front, for
 /// every check or action that the statement could cause. A partition that rows may be routed to is locked with its first.
 public final class PlanLocks {
-    private final SessionLocks locks;
+    private final Locker locker;
     private final List<TableDescriptor> written = new ArrayList<>(2);
 
     /// The actions followed so far; foreign keys may form cycles.
@@ -29,7 +31,6 @@ public final class PlanLocks {
 
     private record Followed(long key, boolean isDelete) {}
 
-    private final boolean mayWait;
     private boolean isRefused;
 
     /// The one on-demand member to lock; null for the locks that are taken up front.
@@ -39,34 +40,68 @@ public final class PlanLocks {
 
     private record Routed(PlanNode.Members members, int number) {}
 
-    private PlanLocks(SessionLocks locks, boolean mayWait, @Nullable Routed routed) {
+    private interface Locker {
+        /// False if the lock is refused.
+        boolean lock(long table, TableLockMode mode);
+    }
+
+    private PlanLocks(Locker locker, @Nullable Routed routed) {
         this.routed = routed;
-        this.locks = locks;
-        this.mayWait = mayWait;
+        this.locker = locker;
+    }
+
+    private static Locker waiting(SessionLocks locks) {
+        return (table, mode) -> {
+            locks.lock(LockTag.relation(table), mode, SessionLocks.Scope.TRANSACTION);
+            return true;
+        };
     }
 
     /// Takes them, before the statement's snapshot. False if it may have waited, so that the plan may be outdated.
     public static boolean take(PhysicalPlan plan, SessionLocks locks) {
         long waits = locks.waits();
-        new PlanLocks(locks, true, null).takeAll(plan);
+        new PlanLocks(waiting(locks), null).takeAll(plan);
         return locks.waits() == waits;
     }
 
     /// Takes those that a running statement needs for one of its on-demand members.
     public static void take(
             PhysicalPlan plan, PlanNode.Members members, int number, SessionLocks locks) {
-        new PlanLocks(locks, true, new Routed(members, number)).changes(plan.root());
+        new PlanLocks(waiting(locks), new Routed(members, number)).changes(plan.root());
     }
 
     /// Takes them unless that means waiting for another session, or only the run can tell which. After false the caller
     /// releases those that were taken.
     public static boolean tryTake(PhysicalPlan plan, SessionLocks locks) {
-        PlanLocks taking = new PlanLocks(locks, false, null);
-        taking.takeAll(plan);
-        return !taking.isRefused && !taking.leavesMembers;
+        return new PlanLocks((table, mode) -> tryLock(table, mode, locks), null).takeAll(plan);
     }
 
-    private void takeAll(PhysicalPlan plan) {
+    /// The same for the statements that a forwarded statement is expected to run.
+    public static boolean tryTake(NestedTables nested, SessionLocks locks) {
+        for (NestedTables.Lock lock : nested.locks()) {
+            if (!tryLock(lock.table(), lock.mode(), locks)) {
+                return false;
+            }
+        }
+        return !nested.locksOnDemand();
+    }
+
+    private static boolean tryLock(long table, TableLockMode mode, SessionLocks locks) {
+        return locks.tryLock(LockTag.relation(table), mode, SessionLocks.Scope.TRANSACTION);
+    }
+
+    /// Names those that are taken up front. False if a run may take more.
+    static boolean list(PhysicalPlan plan, BiConsumer<Long, TableLockMode> sink) {
+        return new PlanLocks(
+                        (table, mode) -> {
+                            sink.accept(table, mode);
+                            return true;
+                        },
+                        null)
+                .takeAll(plan);
+    }
+
+    private boolean takeAll(PhysicalPlan plan) {
         changes(plan.root());
         for (TableDescriptor table : plan.access().locked()) {
             lock(table, TableLockMode.ROW_SHARE);
@@ -76,6 +111,7 @@ public final class PlanLocks {
                 lock(table, TableLockMode.READ);
             }
         }
+        return !isRefused && !leavesMembers;
     }
 
     private void changes(PlanNode node) {
@@ -216,12 +252,7 @@ public final class PlanLocks {
     }
 
     private void lock(TableDescriptor table, TableLockMode mode) {
-        LockTag tag = LockTag.relation(table.oid());
-        if (mayWait) {
-            locks.lock(tag, mode, SessionLocks.Scope.TRANSACTION);
-        } else if (!isRefused) {
-            isRefused = !locks.tryLock(tag, mode, SessionLocks.Scope.TRANSACTION);
-        }
+        isRefused = isRefused || !locker.lock(table.oid(), mode);
     }
 
     /// @param changed null for all columns

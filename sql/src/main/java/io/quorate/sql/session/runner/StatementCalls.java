@@ -2,6 +2,7 @@ package io.quorate.sql.session.runner;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
@@ -52,6 +53,18 @@ record StatementCalls(
         }
     }
 
+    /// A delegate has another login than the client, and outlives it, so the only SET clause that it applies is `search_path`.
+    private void requireSettingsOf(long routineOid) {
+        RoutineDescriptor routine = transactions().isDelegate() ? schema.routine(routineOid) : null;
+        if (routine != null) {
+            for (RoutineDescriptor.Setting setting : routine.attributes().settings()) {
+                if (!setting.name().equals("search_path")) {
+                    throw GatewayOnly.error();
+                }
+            }
+        }
+    }
+
     @Override
     public BodyRunner enter(Volatility volatility) {
         return functions.bodies().get().enterFunction(context, volatility);
@@ -60,7 +73,7 @@ record StatementCalls(
     @Override
     public @Nullable Object callRoutine(
             int oid, Signature signature, @Nullable Object[] arguments) {
-        requireGateway();
+        requireSettingsOf(oid);
         return functions.routines().call(this, schema, oid, signature, arguments);
     }
 
@@ -86,6 +99,7 @@ record StatementCalls(
 
     @Override
     public @Nullable Object fire(TriggerCall call) {
+        requireSettingsOf(call.trigger().functionOid());
         return functions.triggers().fire(call, schema, this);
     }
 

@@ -37,7 +37,6 @@ public final class Settings {
     private static final Set<String> OF_GATEWAY =
             Set.of(
                     "application_name",
-                    "client_min_messages",
                     "idle_in_transaction_session_timeout",
                     "idle_session_timeout",
                     "lock_timeout",
@@ -318,7 +317,8 @@ public final class Settings {
     /// Passes a notice on if `client_min_messages` lets it through. INFO always passes.
     public void send(Notice notice) {
         List<String> levels = SettingCatalog.MESSAGE_LEVELS;
-        String level = key(notice.severity());
+        // RAISE DEBUG has the level debug1, while the setting's `debug` stands for debug2.
+        String level = notice.severity().equals("DEBUG") ? "debug1" : key(notice.severity());
         if (level.equals("info")
                 || levels.indexOf(level) >= levels.indexOf(require("client_min_messages"))) {
             notices.accept(notice);

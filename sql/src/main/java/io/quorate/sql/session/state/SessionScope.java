@@ -12,6 +12,7 @@ import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.session.locking.NestedTableLog;
 import io.quorate.sql.session.setting.DerivedSettings;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
@@ -32,6 +33,7 @@ public final class SessionScope {
     private final TransactionState transactions;
     private final SessionRoles roles;
     private final DerivedSettings derived;
+    private final NestedTableLog nestedTables = new NestedTableLog();
 
     /// @param names gives those behind the `reg…` types, for a schema and a search path
     public SessionScope(
@@ -60,6 +62,10 @@ public final class SessionScope {
 
     public SessionRoles roles() {
         return roles;
+    }
+
+    public NestedTableLog nestedTables() {
+        return nestedTables;
     }
 
     public Principal principal() {

@@ -136,17 +136,18 @@ public final class SchemaGuard {
 
     /// Pins the tables of a statement that is about to be forwarded; its delegate checks the plan at the snapshot. False if
     /// they are being changed.
-    public boolean admitForwarded(Schema bound, PhysicalPlan plan) {
+    public boolean admitForwarded(
+            Schema bound, List<TableDescriptor> scanned, List<TableDescriptor> changed) {
         if (pin != null) {
             pin.requireValidIn(bound.catalog(), _ -> false);
         }
-        List<TableDescriptor> written = shared(bound, lockedBy(plan));
+        List<TableDescriptor> written = shared(bound, lockedAmong(changed));
         // A version may have come while the locks were requested. Its job has not waited for this
         // writer.
         if (!areIn(schemas.catalog(), written)) {
             return false;
         }
-        noteReads(bound, plan.access().scanned());
+        noteReads(bound, scanned);
         noteReads(bound, written);
         return pinAll(written);
     }

@@ -18,7 +18,7 @@ class ForwardedAnswersTest {
     private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 1;
     private static final int REQUESTS = 150;
 
-    private static final List<String> TABLES = List.of("parent", "child", "heap", "late");
+    private static final List<String> TABLES = List.of("parent", "child", "heap", "late", "audit");
 
     private static final String SCHEMA =
             """
@@ -31,6 +31,20 @@ class ForwardedAnswersTest {
             INSERT INTO child (parent, n) SELECT i % 20 * 2, i FROM generate_series(1, 40) i
             INSERT INTO heap (n) VALUES (0), (1)
             INSERT INTO late VALUES (0, NULL), (1, NULL)
+            CREATE TABLE audit (id serial PRIMARY KEY, what text)
+            CREATE FUNCTION audited() RETURNS trigger LANGUAGE plpgsql AS \
+            $$BEGIN INSERT INTO audit (what) VALUES (OLD.n || '>' || NEW.n); RETURN NULL; END$$
+            CREATE TRIGGER audited AFTER UPDATE OF n ON heap FOR EACH ROW EXECUTE FUNCTION audited()
+            CREATE FUNCTION total() RETURNS bigint STABLE LANGUAGE sql AS 'SELECT sum(n) FROM child'
+            CREATE FUNCTION transfer(a int, b int, amount int) RETURNS text LANGUAGE plpgsql AS $$DECLARE entry int; BEGIN \
+            UPDATE child SET n = n - amount WHERE id = a; UPDATE child SET n = n + 2 * amount WHERE id = b; \
+            INSERT INTO audit (what) VALUES (a || '>' || b) RETURNING id INTO entry; \
+            IF amount = 0 THEN RAISE NOTICE 'entry %', entry; END IF; ASSERT amount < 40, 'too much'; \
+            RETURN entry || ':' || total(); END$$
+            CREATE FUNCTION claim(wanted int) RETURNS SETOF text LANGUAGE plpgsql AS $$BEGIN \
+            EXECUTE 'INSERT INTO parent VALUES ($1, -$1)' USING wanted; RETURN QUERY SELECT count(*)::text FROM parent; \
+            EXCEPTION WHEN unique_violation THEN RETURN NEXT 'taken'; END$$
+            CREATE FUNCTION refer(id int, parent int) RETURNS int LANGUAGE sql AS 'INSERT INTO late VALUES (id, parent) RETURNING id'
             """;
 
     /// Each `#` becomes a number below 40, and `@` one that is new.
@@ -62,6 +76,14 @@ class ForwardedAnswersTest {
             INSERT INTO late VALUES (@, NULL)
             INSERT INTO late SELECT @, min(id), -@ FROM parent WHERE id >= #
             UPDATE late SET id = -id, rank = -rank WHERE id % 7 = # % 7
+            UPDATE heap SET n = n + 1 WHERE id % 4 = # % 4 RETURNING n
+            SELECT transfer(#, #, #)
+            SELECT transfer(#, #, #), currval('audit_id_seq')
+            SELECT total(), transfer(id, #, 1), n FROM child WHERE id <= 3 ORDER BY id
+            SELECT total()
+            SELECT * FROM claim(@)
+            SELECT claim(#)
+            SELECT refer(@, NULL)
             """
                     .lines()
                     .toList();
@@ -78,6 +100,8 @@ class ForwardedAnswersTest {
             INSERT INTO late VALUES (@, #, # % 2)
             DELETE FROM late WHERE parent = #
             SELECT missing FROM parent
+            SELECT transfer(#, #, 4#)
+            SELECT refer(@, #)
             """
                     .lines()
                     .toList();
@@ -170,7 +194,10 @@ class ForwardedAnswersTest {
             sql.execute("SET search_path = " + schema);
             sql.execute("SET statement_forwarding = " + forwarding);
             List<String> transcript = new ArrayList<>();
-            requests.forEach(request -> send(sql, request, placement, transcript));
+            for (List<String> request : requests) {
+                send(sql, request, placement, transcript);
+                transcript.addAll(sql.takeNotices());
+            }
             return transcript;
         });
     }
@@ -204,8 +231,8 @@ class ForwardedAnswersTest {
                 int next = 10_000 * transcript.size();
                 sql.execute("DISCARD SEQUENCES");
                 sql.execute(
-                        "SELECT setval('child_id_seq', %d), setval('heap_id_seq', %d)"
-                                .formatted(next, next));
+                        "SELECT setval('child_id_seq', %d), setval('heap_id_seq', %d), setval('audit_id_seq', %d)"
+                                .formatted(next, next, next));
             }
         }
     }

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Forwarded statements whose messages are lost or late, or whose node dies. One node leads the tables and the oracle, and
@@ -47,6 +48,7 @@ class ForwardingFaultsTest {
     private static final Duration LATE = Duration.ofSeconds(15);
     private static final String INSERT =
             "INSERT INTO events (note) VALUES ('new') RETURNING id, note";
+    private static final String CALLED = "SELECT * FROM transfer(1, 2, 'new')";
     private static final String INSERTED = "SELECT id, note FROM events WHERE note = 'new'";
     private static final ByteSlice FIRST = ByteSlice.utf8("x1");
     private static final ByteSlice SECOND = ByteSlice.utf8("x2");
@@ -78,12 +80,27 @@ class ForwardingFaultsTest {
         other.run("CREATE TABLE accounts (id int PRIMARY KEY, balance int)");
         other.run("CREATE TABLE events (id serial PRIMARY KEY, note text)");
         other.run("INSERT INTO accounts SELECT i, 0 FROM generate_series(1, 3) i");
+        other.run(
+                """
+                CREATE FUNCTION transfer(payer int, payee int, why text) RETURNS events LANGUAGE plpgsql AS $$
+                DECLARE event events; BEGIN
+                UPDATE accounts SET balance = balance - (why = 'new')::int WHERE id = payer;
+                UPDATE accounts SET balance = balance + (why = 'new')::int WHERE id = payee;
+                INSERT INTO events (note) VALUES (why) RETURNING * INTO event;
+                RETURN event;
+                EXCEPTION WHEN lock_not_available THEN RETURN NULL; END$$
+                """);
         other.run("ALTER TABLE accounts TRANSFER LEADER TO " + leader.value());
         world.runFor(Duration.ofSeconds(2));
         // The first statement on a table makes the gateway look for its leader.
         client.run("SELECT * FROM accounts, events");
         world.runFor(Duration.ofMillis(20));
         client.runForwarded(INSERT.replace("new", "old"));
+        // The third call has the cached plan, and shows which tables the function uses.
+        for (int run = 0; run < 3; run++) {
+            client.run(CALLED.replace("new", "old"));
+        }
+        client.runForwarded(CALLED.replace("new", "old"));
     }
 
     @AfterEach
@@ -94,10 +111,11 @@ class ForwardingFaultsTest {
 
     // Statements that are their whole transaction.
 
-    @Test
-    void aCommitWhoseReplyIsLostCountsOnce() {
+    @ParameterizedTest
+    @ValueSource(strings = {INSERT, CALLED})
+    void aCommitWhoseReplyIsLostCountsOnce(String statement) {
         world.network().cut(leader, gateway);
-        Promise<String> result = client.start(INSERT);
+        Promise<String> result = client.start(statement);
         world.runFor(Duration.ofMillis(100));
         world.network().heal();
         String row = other.run(INSERTED);
@@ -105,29 +123,33 @@ class ForwardingFaultsTest {
         assertThat(result.isDone()).isFalse();
 
         assertThat(await(result)).isEqualTo(row);
-        assertInsertedOnce(row);
+        assertDoneOnce(statement, row);
     }
 
-    @Test
-    void aRequestThatArrivesAfterItsResolutionNeverCommits() {
+    @ParameterizedTest
+    @ValueSource(strings = {INSERT, CALLED})
+    void aRequestThatArrivesAfterItsResolutionNeverCommits(String statement) {
         long before = forwarded();
-        String row = await(startLate(INSERT));
+        String row = await(startLate(statement));
         assertThat(forwarded()).isEqualTo(before);
 
         long aborted = cluster.everCounted("quorate_txn_aborted_total");
         world.runFor(LATE);
-        assertThat(cluster.everCounted("quorate_txn_aborted_total")).isEqualTo(aborted + 1);
-        assertInsertedOnce(row);
+        // A call locks its receipt first, and so does not get as far as a commit.
+        assertThat(cluster.everCounted("quorate_txn_aborted_total"))
+                .isEqualTo(aborted + (statement.equals(INSERT) ? 1 : 0));
+        assertDoneOnce(statement, row);
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aCommitWhoseNodeIsKilledCountsOnce(boolean isReplicated) {
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void aCommitWhoseNodeIsKilledCountsOnce(boolean isReplicated, boolean isCall) {
+        String statement = isCall ? CALLED : INSERT;
         long beganNanos = world.nowNanos();
-        client.runForwarded(INSERT.replace("new", "old"));
+        client.runForwarded(statement.replace("new", "old"));
         Duration whole = Duration.ofNanos(world.nowNanos() - beganNanos);
         long before = forwarded();
-        Promise<String> result = client.start(INSERT);
+        Promise<String> result = client.start(statement);
         // The entry is on its way to the followers.
         world.runFor(whole.minus(ONE_WAY.multipliedBy(5).dividedBy(2)));
         if (!isReplicated) {
@@ -139,7 +161,7 @@ class ForwardingFaultsTest {
         assertThat(forwarded() - before)
                 .as("read from the receipt")
                 .isEqualTo(isReplicated ? 1 : 0);
-        assertInsertedOnce(row);
+        assertDoneOnce(statement, row);
     }
 
     @Test
@@ -170,6 +192,52 @@ class ForwardingFaultsTest {
         client.run("COMMIT");
         assertThat(other.run("SELECT balance FROM accounts ORDER BY id")).isEqualTo("11 10 0");
         assertInsertedOnce(row);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCallOutwaitsALockAndThenSeesTheNewRow(boolean isInBlock) {
+        other.run("BEGIN");
+        other.run("UPDATE accounts SET balance = 10 WHERE id = 2");
+        client.run(isInBlock ? "BEGIN" : "ROLLBACK");
+        Promise<String> result = client.start(CALLED);
+        world.runFor(Duration.ofMillis(200));
+        assertThat(counter("quorate_sql_forward_returned_total")).isEqualTo(1);
+        other.run("COMMIT");
+
+        String row = await(result);
+        client.run("COMMIT");
+
+        assertThat(other.run("SELECT balance FROM accounts ORDER BY id")).isEqualTo("-1 11 0");
+        assertInsertedOnce(row);
+    }
+
+    @Test
+    void aForwardedCallSeesWhatIsCommittedWhileItRuns() {
+        other.run("BEGIN");
+        other.run("UPDATE accounts SET balance = 10 WHERE id <= 2");
+        long before = forwarded();
+        Promise<String> result = client.start(CALLED);
+        world.runFor(Duration.ofMillis(10));
+        other.run("COMMIT");
+
+        assertInsertedOnce(await(result));
+        assertThat(forwarded()).isEqualTo(before + 1);
+        assertThat(other.run("SELECT balance FROM accounts ORDER BY id")).isEqualTo("9 11 0");
+    }
+
+    @Test
+    void aCallInATransactionSurvivesItsNode() {
+        client.run("BEGIN");
+        client.runForwarded(CALLED.replace("new", "old"));
+        Promise<String> result = client.start(CALLED);
+        world.runFor(ONE_WAY.multipliedBy(3).dividedBy(2));
+
+        world.machine(leader).kill();
+
+        String row = await(result);
+        client.run("COMMIT");
+        assertDoneOnce(CALLED, row);
     }
 
     @Test
@@ -263,6 +331,12 @@ class ForwardingFaultsTest {
         world.runFor(Duration.ofMillis(100));
         assertThat(result.peek()).isEqualTo("57014");
         assertThat(other.tryLock(1)).isEqualTo("1");
+    }
+
+    private void assertDoneOnce(String statement, String row) {
+        assertInsertedOnce(row);
+        assertThat(other.run("SELECT balance FROM accounts ORDER BY id"))
+                .isEqualTo(statement.equals(CALLED) ? "-1 1 0" : "0 0 0");
     }
 
     private void assertInsertedOnce(String row) {

@@ -21,6 +21,7 @@ enum Operation {
             FROM orders o WHERE o.customer = #\
             """),
     UPDATE_BY_KEY("UPDATE customers SET balance = balance + 1 WHERE id = #"),
+    UPDATE_WITH_BEFORE_TRIGGER("UPDATE profiles SET visits = visits + 1 WHERE id = #"),
     INSERT_WITH_SERIAL_KEY("INSERT INTO orders (total) VALUES (#)"),
     UPSERT(
             """
@@ -35,6 +36,7 @@ enum Operation {
             SELECT id, # FROM customers WHERE id BETWEEN 301 AND 350\
             """),
     DELETE_10_ROWS_CASCADING_TO_50("DELETE FROM orders WHERE customer = 5#"),
+    TRANSFER_IN_A_FUNCTION("SELECT transfer(41#, 42#, #)"),
     TRANSACTION_OF_2_UPDATES(
             "BEGIN",
             "UPDATE customers SET balance = balance - 1 WHERE id = #",

@@ -204,29 +204,6 @@ class RoundTripsTest {
     }
 
     @Test
-    void aTriggerThatOnlyComputesCostsNoRoundTrip() {
-        far.ask("CREATE TABLE stamped (id int PRIMARY KEY, n int, at timestamptz)");
-        far.ask("INSERT INTO stamped VALUES (1, 0)");
-        far.ask(
-                "CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.at := now(); RETURN NEW; END'");
-        far.ask(
-                "CREATE TRIGGER stamp BEFORE UPDATE ON stamped FOR EACH ROW EXECUTE FUNCTION stamp()");
-        assertThat(
-                        cheapest(
-                                far,
-                                run ->
-                                        List.of(
-                                                List.of(
-                                                        "UPDATE stamped SET n = "
-                                                                + run
-                                                                + " WHERE id = 1")),
-                                1))
-                .isLessThanOrEqualTo(2);
-        far.ask("ALTER TABLE stamped ALTER at SET NOT NULL");
-        far.ask("DROP TABLE stamped");
-    }
-
-    @Test
     void aLateBatchOfALargeTransactionTakesOneHop() {
         far.ask("BEGIN");
         for (int batch = 0; batch < 20; batch++) {

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 final class Shop implements AutoCloseable {
     private static final long ROUND_TRIP_NANOS = 200_000;
 
-    private static final List<String> TABLES = List.of("customers", "products", "orders", "lines");
+    private static final List<String> TABLES =
+            List.of("customers", "products", "orders", "lines", "profiles");
 
     /// Customer `c` has the orders `c`, `c + 100` and so on, and each order has five lines.
     private static final String SCHEMA =
@@ -40,6 +41,14 @@ final class Shop implements AutoCloseable {
             INSERT INTO orders (customer, total) SELECT 1 + i % 100, 0 FROM generate_series(0, 999) i
             INSERT INTO lines SELECT o, l, 1 + (o * 7 + l * 131) % 1000, 1 \
             FROM generate_series(1, 1000) o, generate_series(1, 5) l
+            CREATE TABLE profiles (id int PRIMARY KEY, visits int, updated_at timestamptz)
+            INSERT INTO profiles SELECT i, 0 FROM generate_series(1, 100) i
+            CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.updated_at := now(); RETURN NEW; END'
+            CREATE TRIGGER touch BEFORE UPDATE ON profiles FOR EACH ROW EXECUTE FUNCTION touch()
+            CREATE FUNCTION transfer(payer int, payee int, amount int) RETURNS void LANGUAGE plpgsql AS 'BEGIN \
+            UPDATE customers SET balance = balance - amount WHERE id = payer; \
+            UPDATE customers SET balance = balance + amount WHERE id = payee; \
+            INSERT INTO orders (customer, total) VALUES (payer, amount); END'
             ANALYZE
             """;
 
@@ -152,11 +161,20 @@ final class Shop implements AutoCloseable {
 
     /// The SQLSTATE of a statement of the client; empty if it succeeds.
     String failureOf(String statement) {
+        return failureOf(client, statement);
+    }
+
+    /// The same in the session of [#runElsewhere].
+    String failureElsewhere(String statement) {
+        return failureOf(owner, statement);
+    }
+
+    private String failureOf(Connection connection, String statement) {
         return world.call(
-                client.env(),
+                connection.env(),
                 () -> {
                     try {
-                        client.sql().execute(statement);
+                        connection.sql().execute(statement);
                         return "";
                     } catch (QuorateException error) {
                         return error.code().sqlState();

@@ -1,0 +1,45 @@
+package io.quorate.sql.exec;
+
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.lock.model.TableLockMode;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The tables that a statement's functions and triggers used in one run, by oid. The lists are sorted.
+///
+/// @param ranStatements whether they ran any statement, even one without tables
+/// @param writes whether one of those writes or locks rows
+/// @param locksOnDemand whether one locks further partitions as it routes rows
+public record NestedTables(
+        boolean ranStatements,
+        boolean writes,
+        boolean locksOnDemand,
+        List<Long> changed,
+        List<Long> scanned,
+        List<Lock> locks) {
+    public static final NestedTables NONE =
+            new NestedTables(false, false, false, List.of(), List.of(), List.of());
+
+    public record Lock(long table, TableLockMode mode) {}
+
+    /// Without those that have been dropped, as the next.
+    public List<TableDescriptor> changedIn(Schema schema) {
+        return find(changed, schema);
+    }
+
+    public List<TableDescriptor> scannedIn(Schema schema) {
+        return find(scanned, schema);
+    }
+
+    private static List<TableDescriptor> find(List<Long> oids, Schema schema) {
+        List<TableDescriptor> tables = new ArrayList<>(oids.size());
+        for (long oid : oids) {
+            TableDescriptor table = schema.table(oid);
+            if (table != null) {
+                tables.add(table);
+            }
+        }
+        return tables;
+    }
+}

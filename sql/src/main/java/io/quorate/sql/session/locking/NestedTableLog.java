@@ -1,0 +1,72 @@
+package io.quorate.sql.session.locking;
+
+import io.quorate.sql.exec.NestedTables;
+import io.quorate.sql.exec.NestedTables.Lock;
+import io.quorate.sql.plan.PhysicalPlan;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the [NestedTables] of the client's statement, from [#start] to [#end]. For the session's thread.
+public final class NestedTableLog {
+    private static final Comparator<Lock> ORDER =
+            Comparator.comparingLong(Lock::table).thenComparing(Lock::mode);
+
+    private final SortedSet<Long> changed = new TreeSet<>();
+    private final SortedSet<Long> scanned = new TreeSet<>();
+    private final SortedSet<Lock> locks = new TreeSet<>(ORDER);
+    private boolean isStarted;
+    private boolean writes;
+    private boolean locksOnDemand;
+
+    /// Null until a statement has run.
+    private @Nullable PhysicalPlan last;
+
+    public void start() {
+        clear();
+        isStarted = true;
+    }
+
+    /// A routine runs this plan.
+    @SuppressWarnings("ReferenceEquality") // A loop repeats one plan.
+    public void add(PhysicalPlan plan) {
+        if (!isStarted || plan == last) {
+            return;
+        }
+        last = plan;
+        writes |= plan.writes();
+        plan.changedTables().forEach(table -> changed.add(table.oid()));
+        plan.access().scanned().forEach(table -> scanned.add(table.oid()));
+        locksOnDemand |= !PlanLocks.list(plan, (table, mode) -> locks.add(new Lock(table, mode)));
+    }
+
+    public NestedTables end() {
+        NestedTables tables =
+                last == null
+                        ? NestedTables.NONE
+                        : new NestedTables(
+                                true,
+                                writes,
+                                locksOnDemand,
+                                List.copyOf(changed),
+                                List.copyOf(scanned),
+                                List.copyOf(locks));
+        clear();
+        return tables;
+    }
+
+    /// Ends without a result.
+    public void clear() {
+        isStarted = false;
+        if (last != null) {
+            last = null;
+            writes = false;
+            locksOnDemand = false;
+            changed.clear();
+            scanned.clear();
+            locks.clear();
+        }
+    }
+}
