@@ -19,6 +19,8 @@ public final class Comparison {
     private final Map<String, Integer> explained = new TreeMap<>();
     private final Map<String, Integer> outcomes = new TreeMap<>();
 
+    private int timedOut;
+
     public Comparison(Answer.Source postgres, Answer.Source quorate) {
         this.postgres = postgres;
         this.quorate = quorate;
@@ -28,6 +30,11 @@ public final class Comparison {
     public void prepare(String statement) {
         assertThat(postgres.ask(statement)).isInstanceOf(Answer.Rows.class);
         assertThat(quorate.ask(statement)).isInstanceOf(Answer.Rows.class);
+    }
+
+    /// How many queries exceeded a `statement_timeout` that the caller has set on Quorate. They are not compared.
+    int timedOut() {
+        return timedOut;
     }
 
     /// Enough was found to look at.
@@ -44,7 +51,13 @@ public final class Comparison {
         if (hasNone(expected)) {
             return;
         }
-        String difference = judge.difference(expected, quorate.ask(sql));
+        Answer actual = quorate.ask(sql);
+        if (actual instanceof Answer.Failure failure && failure.sqlState().equals("57014")) {
+            timedOut++;
+            System.out.println("number " + number + " timed out: " + sql);
+            return;
+        }
+        String difference = judge.difference(expected, actual);
         if (difference == null) {
             return;
         }

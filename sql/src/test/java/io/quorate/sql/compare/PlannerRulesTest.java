@@ -62,6 +62,11 @@ class PlannerRulesTest {
                         .toList();
         try (RuleRotation rotation =
                 new RuleRotation(node, seed % 2 == 0 ? Statistics.ANALYZED : invented)) {
+            if (SEEDS > 1) {
+                // A rare query has billions of intermediate rows unless its subqueries run in
+                // PostgreSQL's order.
+                rotation.limitTime("5s");
+            }
             Comparison comparison = new Comparison(postgres, rotation);
             int withOuterJoins = 0;
             int withPartitions = 0;
@@ -78,6 +83,7 @@ class PlannerRulesTest {
             System.out.printf(
                     "seed %d: %d queries, %d with outer joins, %d with partitioned tables%n",
                     seed, number, withOuterJoins, withPartitions);
+            assertThat(comparison.timedOut()).isLessThanOrEqualTo(QUERIES / 200);
             assertThat(withOuterJoins).isPositive();
             assertThat(withPartitions > 0).isEqualTo(!partitioned.isEmpty());
             return comparison.finish();

@@ -37,6 +37,10 @@ final class QuorateSource implements Answer.Source {
 
     @Override
     public Answer ask(String sql) {
+        return session.attend(() -> answer(sql));
+    }
+
+    private Answer answer(String sql) {
         try {
             Answer answer = new Answer.Rows(List.of(), List.of());
             for (Session.ScriptStatement statement : session.parseScript(sql)) {
