@@ -1,5 +1,6 @@
 package io.quorate.sql.nested;
 
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The session behind the [io.quorate.sql.function.CallContext] of a statement that changes rows.
@@ -12,6 +13,9 @@ public interface TriggerHost {
 
     /// Calls the trigger's function, and returns its row or null.
     @Nullable Object fire(TriggerCall call);
+
+    /// Runs the action of a foreign key with the privileges of the owner of the table that it changes.
+    <T> T asOwnerOf(long tableOid, Supplier<T> action);
 
     /// Whether `session_replication_role` is `replica`.
     boolean isReplica();

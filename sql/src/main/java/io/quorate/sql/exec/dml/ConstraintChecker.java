@@ -188,7 +188,7 @@ public final class ConstraintChecker {
                     }
                 }
                 case CASCADE, SET_NULL, SET_DEFAULT ->
-                        stillReferring = follow(change, action, targets, frame);
+                        stillReferring = followAsOwner(change, action, targets, frame);
             }
         }
         if (stillReferring) {
@@ -235,6 +235,16 @@ public final class ConstraintChecker {
             values[i] = row[positions[i]];
         }
         return values;
+    }
+
+    /// The referring table's BEFORE triggers, defaults and checks need no privileges of the role that caused the action.
+    private static boolean followAsOwner(
+            Gone change, Action action, TargetRows targets, Frame frame) {
+        return frame.call() instanceof TriggerHost host
+                ? host.asOwnerOf(
+                        change.dependent().table().rows().table().oid(),
+                        () -> follow(change, action, targets, frame))
+                : follow(change, action, targets, frame);
     }
 
     /// Returns whether a row kept the old key: as its default, by rounding, in a generated column, or by a trigger.

@@ -24,6 +24,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the functions of one statement see of their session.
@@ -80,6 +81,11 @@ record StatementCalls(
     @Override
     public boolean firesTriggers() {
         return context.firesTriggers();
+    }
+
+    @Override
+    public <T> T asOwnerOf(long tableOid, Supplier<T> action) {
+        return session().roles().asOwnerOf(schema, tableOid, action);
     }
 
     @Override

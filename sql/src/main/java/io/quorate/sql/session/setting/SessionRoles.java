@@ -2,6 +2,7 @@ package io.quorate.sql.session.setting;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -109,6 +110,11 @@ public final class SessionRoles {
             settingsVersion = -1;
             principal();
         }
+    }
+
+    /// As [#asDefiner], for the role that owns an object.
+    public <T> T asOwnerOf(Schema schema, long object, Supplier<T> work) {
+        return asDefiner(Acls.owner(schema, object), work);
     }
 
     private void refuseInDefiner(String setting) {
