@@ -27,6 +27,11 @@ public record BodyType(SqlType type, long domain, List<OutputColumn> fields) {
                                 .toList());
     }
 
+    /// False for `record` and for types that are no rows.
+    public boolean hasKnownFields() {
+        return !fields.isEmpty() || type.hasKnownFields();
+    }
+
     public static BodyType of(OutputColumn column) {
         return column.declared().fields().isEmpty()
                 ? of(column.type(), column.declared().domain())

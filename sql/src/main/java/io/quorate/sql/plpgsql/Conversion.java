@@ -29,7 +29,7 @@ final class Conversion {
         Object converted = value;
         if (value != null && !fits(source, target.type())) {
             converted =
-                    target.fields().isEmpty() || !(value instanceof List<?> record)
+                    !target.hasKnownFields() || !(value instanceof List<?> record)
                             ? cast(value, source, target.type(), runner)
                             : row(target, fieldsOf(record), valuesOf(record), runner);
         }

@@ -46,7 +46,7 @@ final class Results {
                             ? outputs()
                             : converted("wrong record type supplied in RETURN NEXT");
             add(
-                    next == null && !type.fields().isEmpty()
+                    next == null && type.hasKnownFields()
                             ? Conversion.record(type.fields(), new Object[type.fields().size()])
                             : next);
         }
@@ -59,7 +59,7 @@ final class Results {
         }
         add(
                 isRow()
-                        ? Conversion.record(type.fields().isEmpty() ? columns : type.fields(), row)
+                        ? Conversion.record(type.hasKnownFields() ? type.fields() : columns, row)
                         : row[0]);
     }
 
@@ -75,7 +75,7 @@ final class Results {
     }
 
     /// @param expected empty where the caller's column definition list decides
-    private static void requireStructure(
+    private void requireStructure(
             List<OutputColumn> given, List<OutputColumn> expected, String message) {
         for (int i = 0; i < Math.min(given.size(), expected.size()); i++) {
             SqlType actual = given.get(i).type();
@@ -88,7 +88,7 @@ final class Results {
                                         .formatted(actual.format(), wanted.format(), i + 1));
             }
         }
-        if (!expected.isEmpty() && given.size() != expected.size()) {
+        if ((!isRow() || type.hasKnownFields()) && given.size() != expected.size()) {
             throw mismatch(message)
                     .withDetail(
                             "Number of returned columns (%d) does not match expected column count (%d)."
@@ -139,7 +139,7 @@ final class Results {
         }
         if (value == null
                 || valueType == type
-                || (type.fields().isEmpty() && value instanceof List<?>)) {
+                || (!type.hasKnownFields() && value instanceof List<?>)) {
             return value;
         }
         if (!(value instanceof List<?> record)) {

@@ -55,7 +55,7 @@ final class SqlResult {
             SqlType actual = columns.getFirst().type();
             coercions.add(
                     coercion(actual, type, () -> "Actual return type is " + shown(actual) + "."));
-        } else if (!isWhole && !type.fields().isEmpty()) {
+        } else if (!isWhole && type.hasKnownFields()) {
             addFields(columns.stream().map(OutputColumn::type).toList(), coercions);
         }
     }
@@ -125,11 +125,11 @@ final class SqlResult {
             }
             return !coercions.isEmpty()
                     ? coercions.getFirst().apply(row[0], format)
-                    : row[0] instanceof List<?> record && !type.fields().isEmpty()
+                    : row[0] instanceof List<?> record && type.hasKnownFields()
                             ? converted(record, format)
                             : row[0];
         }
-        if (!type.fields().isEmpty()) {
+        if (type.hasKnownFields()) {
             return record(row, coercions, format);
         }
         List<OutputColumn> named = Check.present(columns, "it has rows");

@@ -182,7 +182,7 @@ public final class BoundSqlWriter {
     private TableFunction function(TableFunction function, RangeEntry entry) {
         Expression call = (Expression) visit(function.call());
         SqlType type = resolution.typeOf(function.call());
-        if (!type.fields().isEmpty() && !type.sameTypeAs(SqlType.RECORD)) {
+        if (type.hasKnownFields() && !type.sameTypeAs(SqlType.RECORD)) {
             int first = resolution.firstColumns.getOrDefault(function.call(), 0);
             List<SourceColumn> columns = new ArrayList<>();
             for (SqlType.Field field : type.fields()) {

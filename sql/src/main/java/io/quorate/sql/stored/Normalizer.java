@@ -137,7 +137,7 @@ public final class Normalizer {
             if (item.expression() instanceof Indirection access
                     && access.accessors().getFirst() instanceof Accessor.AllFields
                     && !resolution.wholeRows.containsKey(access.base())
-                    && !resolution.typeOf(access.base()).fields().isEmpty()) {
+                    && resolution.typeOf(access.base()).hasKnownFields()) {
                 changed = true;
                 for (SqlType.Field field : resolution.typeOf(access.base()).fields()) {
                     items.add(

@@ -71,7 +71,7 @@ public final class RowTypes {
 
     /// The fields of the type's records in order, or null where they have no names.
     public static @Nullable List<Field> fieldsOf(SqlType type) {
-        if (!type.fields().isEmpty()) {
+        if (type.hasKnownFields()) {
             return type.fields().stream()
                     .map(field -> new Field(field.name(), field.type()))
                     .toList();

@@ -25,6 +25,8 @@ public record SqlType(
         @Nullable SqlType element,
         int typmod,
         List<Field> fields) {
+    private static final int USER_OIDS = 16_384;
+
     /// A field of a composite type.
     ///
     /// @param number never reused in the type; stored records have the field under it
@@ -232,6 +234,11 @@ public record SqlType(
     /// Whether it is the same row of `pg_type`, whatever the modifiers.
     public boolean sameTypeAs(SqlType other) {
         return oid == other.oid;
+    }
+
+    /// Whether [#fields] are all the fields of its values. The row type of a table without columns has none.
+    public boolean hasKnownFields() {
+        return !fields.isEmpty() || (kind == TypeKind.RECORD && oid >= USER_OIDS);
     }
 
     public boolean isPolymorphic() {

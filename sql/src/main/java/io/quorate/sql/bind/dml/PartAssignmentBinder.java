@@ -166,7 +166,7 @@ final class PartAssignmentBinder {
                             + "\" of column \""
                             + target.column().text()
                             + "\" because ";
-            throw fields.isEmpty()
+            throw !type.hasKnownFields()
                     ? Errors.error(
                             ErrorCode.DATATYPE_MISMATCH,
                             shown + "its type " + type.format() + " is not a composite type",

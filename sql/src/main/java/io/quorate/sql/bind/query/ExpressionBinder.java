@@ -248,7 +248,7 @@ public final class ExpressionBinder {
         SqlType type = TypeBinder.resolve(name, binding.context());
         TypeDescriptor made = TypeBinder.made(name, binding.context());
         SqlType element = Objects.requireNonNullElse(type.element(), type);
-        if (made != null || !element.fields().isEmpty()) {
+        if (made != null || element.hasKnownFields()) {
             binding.record(
                     found -> found.userType(name, made == null ? element.oid() : made.oid()));
         }

@@ -431,9 +431,7 @@ public final class FromBinder {
 
     /// Of relations, only permanent tables have a type in the catalog.
     private static SqlType rowTypeOf(Relation relation) {
-        return relation instanceof TableDescriptor table
-                        && !Schema.isTemporary(table.schema())
-                        && !table.visibleColumns().isEmpty()
+        return relation instanceof TableDescriptor table && !Schema.isTemporary(table.schema())
                 ? table.rowType().type()
                 : SqlType.RECORD;
     }

@@ -30,7 +30,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /// Functions in FROM: each gives one column, or those of its records.
 final class FunctionTableBinder {
@@ -79,9 +78,8 @@ final class FunctionTableBinder {
                 addDefined(function.columns(), row, expressions, values, columns);
                 continue;
             }
-            List<RowTypes.Field> fields =
-                    Objects.requireNonNullElse(RowTypes.fieldsOf(call.type()), List.of());
-            if (!fields.isEmpty()) {
+            List<RowTypes.Field> fields = RowTypes.fieldsOf(call.type());
+            if (fields != null) {
                 values.addAll(FieldAccess.all(row, fields));
                 fields.forEach(
                         field -> columns.add(OutputColumn.computed(field.name(), field.type())));
@@ -119,7 +117,7 @@ final class FunctionTableBinder {
         }
         // A stored query keeps the attributes that the type had then.
         boolean complete =
-                !result.fields().isEmpty()
+                result.hasKnownFields()
                         && table.row().stream()
                                 .map(column -> column.expr().type())
                                 .toList()
@@ -153,7 +151,7 @@ final class FunctionTableBinder {
                         .settled(expressions.bind(function.call()), function.position());
         boolean undefined =
                 call.type().sameTypeAs(SqlType.RECORD) && RowTypes.fieldsOf(call.type()) == null;
-        if (!function.columns().isEmpty() && !call.type().fields().isEmpty()) {
+        if (!function.columns().isEmpty() && call.type().hasKnownFields()) {
             throw Errors.error(
                     ErrorCode.SYNTAX_ERROR,
                     "a column definition list is redundant for a function "

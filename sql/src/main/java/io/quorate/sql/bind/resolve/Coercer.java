@@ -65,7 +65,7 @@ public final class Coercer {
         if (source.sameTypeAs(type) && (type.typmod() == -1 || type.typmod() == source.typmod())) {
             return expr instanceof Expr.Row ? settled(expr, position) : expr;
         }
-        if (expr instanceof Expr.Row row && !type.fields().isEmpty()) {
+        if (expr instanceof Expr.Row row && type.hasKnownFields()) {
             return record(row, type, context, position);
         }
         if (expr instanceof Expr.Parameter parameter
@@ -264,7 +264,7 @@ public final class Coercer {
 
     private SqlType withoutRowType(SqlType type) {
         SqlType own = Objects.requireNonNullElse(type.element(), type);
-        if (own.fields().isEmpty() || binding.context().schema().table(own.oid()) == null) {
+        if (!own.hasKnownFields() || binding.context().schema().table(own.oid()) == null) {
             return type;
         }
         return type.isArray()

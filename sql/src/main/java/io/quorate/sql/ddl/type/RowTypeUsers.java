@@ -81,7 +81,7 @@ public final class RowTypeUsers {
 
     private static void addComposites(SqlType type, Set<Long> found) {
         SqlType own = type.element() == null ? type : type.element();
-        if (!own.fields().isEmpty() && found.add((long) own.oid())) {
+        if (own.hasKnownFields() && found.add((long) own.oid())) {
             own.fields().forEach(field -> addComposites(field.type(), found));
         }
     }

@@ -271,7 +271,7 @@ public final class TypeAlterations {
             SqlType array = changed.equals(element) ? null : SqlType.arrayOf(changed);
             return array == null ? type : array;
         }
-        return type.fields().isEmpty()
+        return !type.hasKnownFields()
                 ? type
                 : SqlType.compositeOf(
                         type.oid(),

@@ -99,7 +99,7 @@ public final class JsonFields {
                     ErrorCode.DATATYPE_MISMATCH,
                     "first argument of " + function + " must be a row type");
         }
-        if (type.fields().isEmpty()) {
+        if (!type.hasKnownFields()) {
             throw FunctionErrors.unsupported(
                     "could not determine row type for result of " + function);
         }
@@ -119,7 +119,7 @@ public final class JsonFields {
             Object value =
                     base instanceof List<?> old ? ((TypedDatum) old.get(row.size())).value() : null;
             JsonPiece member = ((JsonPiece.Object) json).get(field.name());
-            if (member instanceof JsonPiece.Object && !field.type().fields().isEmpty()) {
+            if (member instanceof JsonPiece.Object && field.type().hasKnownFields()) {
                 value = populated(field.type(), value, member, format);
             } else if (member != null) {
                 value =

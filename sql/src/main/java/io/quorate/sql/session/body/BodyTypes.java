@@ -62,7 +62,7 @@ final class BodyTypes {
     static BodyType row(SessionScope session, QualifiedName name) {
         Schema schema = session.schema();
         TypeDescriptor made = schema.findType(namespaceOf(name), name.last(), session.searchPath());
-        if (made != null && !made.type().fields().isEmpty()) {
+        if (made != null && made.type().hasKnownFields()) {
             return BodyType.of(made.type());
         }
         Relation relation = session.requireRelation(name, schema);

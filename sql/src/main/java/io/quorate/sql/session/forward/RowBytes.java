@@ -27,7 +27,7 @@ public final class RowBytes {
     static boolean supports(SqlType type) {
         return switch (type.kind()) {
             case PSEUDO -> false;
-            case RECORD -> !type.fields().isEmpty();
+            case RECORD -> type.hasKnownFields();
             case ARRAY -> type.element() != null && supports(type.element());
             default -> true;
         };

@@ -87,10 +87,10 @@ public final class TypeTable {
         if (type.kind() == TypeKind.ENUM) {
             return ENUM;
         }
-        if (!type.fields().isEmpty()) {
+        if (type.hasKnownFields()) {
             return COMPOSITE;
         }
-        if (element != null && (element.kind() == TypeKind.ENUM || !element.fields().isEmpty())) {
+        if (element != null && (element.kind() == TypeKind.ENUM || element.hasKnownFields())) {
             return ofArray(element.oid());
         }
         return Check.present(byOid.get(type.oid()), "types.tsv knows the type " + type.name());

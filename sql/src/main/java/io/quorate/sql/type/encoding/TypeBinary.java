@@ -165,7 +165,7 @@ public final class TypeBinary {
             case RANGE -> RangeBytes.receive(type, reader);
             case MULTIRANGE -> RangeBytes.receiveSet(type, reader);
             case RECORD ->
-                    type.fields().isEmpty()
+                    !type.hasKnownFields()
                             ? readRecord(reader, format)
                             : readComposite(type, reader, format);
             case ENUM -> TypeText.decode(type, utf8(reader.getRaw(reader.remaining())), format);

@@ -117,7 +117,7 @@ public final class TypeText {
                     case RANGE -> RangeText.parseRange(type, text, format);
                     case MULTIRANGE -> RangeText.parseMultirange(type, text, format);
                     case RECORD -> {
-                        if (type.fields().isEmpty()) {
+                        if (!type.hasKnownFields()) {
                             throw TypeErrors.unsupported(
                                     "input of anonymous composite types is not implemented");
                         }

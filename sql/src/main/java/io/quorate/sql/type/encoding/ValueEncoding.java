@@ -91,7 +91,7 @@ public final class ValueEncoding {
 
     /// The fields that are not null, under their numbers.
     private static void putRecord(SqlType type, List<?> record, ByteWriter writer) {
-        if (type.fields().isEmpty()) {
+        if (!type.hasKnownFields()) {
             throw notStored(type);
         }
         ByteWriter part = new ByteWriter();
