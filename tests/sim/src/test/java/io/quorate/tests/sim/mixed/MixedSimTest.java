@@ -35,13 +35,22 @@ class MixedSimTest {
     }
 
     @Test
+    void anAuditTrailEqualsTheHistory() {
+        run("anAuditTrailEqualsTheHistory", SEEDS / 2, AuditRun::run);
+    }
+
+    @Test
     void timesNameTheirStateAfterOutages(@TempDir Path directory) {
         new SeedRunner("MixedSimTest#timesNameTheirStateAfterOutages", SEEDS)
                 .run(seed -> OutageRun.run(seed, directory.resolve("seed-" + seed)));
     }
 
     private static void run(String test, Consumer<Clients> workload) {
-        new SeedRunner("MixedSimTest#" + test, SEEDS)
+        run(test, SEEDS, workload);
+    }
+
+    private static void run(String test, int seeds, Consumer<Clients> workload) {
+        new SeedRunner("MixedSimTest#" + test, seeds)
                 .run(seed -> {
                     try (Clients clients = new Clients(seed)) {
                         workload.accept(clients);
