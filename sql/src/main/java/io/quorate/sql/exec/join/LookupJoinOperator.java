@@ -16,10 +16,10 @@ import io.quorate.sql.exec.scan.TableScanOperator;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.txn.api.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -55,6 +55,7 @@ public final class LookupJoinOperator implements Operator {
     private final boolean indexOnly;
     private final boolean batchesRanges;
     private final ArrayDeque<Lookup> pending = new ArrayDeque<>();
+    private final RangeCache cache = new RangeCache();
     private @Nullable Lookup current;
     private boolean matched;
     private boolean leftDone;
@@ -200,7 +201,6 @@ public final class LookupJoinOperator implements Operator {
     }
 
     private void joinByRanges(List<@Nullable Object[]> batch) {
-        Transaction transaction = frame.context().transaction();
         List<List<KeyRange>> rangesOf = new ArrayList<>(batch.size());
         SortedMap<ByteSlice, KeyRange> wanted = new TreeMap<>();
         for (@Nullable Object[] row : batch) {
@@ -209,9 +209,7 @@ public final class LookupJoinOperator implements Operator {
             rangesOf.add(own);
             own.forEach(range -> wanted.put(range.start(), range));
         }
-        List<@Nullable List<KeyValue>> found =
-                transaction.scanEach(List.copyOf(wanted.values()), RANGE_ROWS);
-        Map<ByteSlice, List<Match>> rows = rows(List.copyOf(wanted.keySet()), found);
+        Map<ByteSlice, List<Match>> rows = cachedOrRead(wanted.values());
         ranges = rows.isEmpty() ? Math.max(1, ranges / 4) : Math.min(RANGES_MAX, 2 * ranges);
         for (int i = 0; i < batch.size(); i++) {
             List<Match> matches = new ArrayList<>();
@@ -225,21 +223,41 @@ public final class LookupJoinOperator implements Operator {
         }
     }
 
-    /// The rows of the table by the beginnings of the ranges that led to them; nothing for a range of many or wide rows.
-    private Map<ByteSlice, List<Match>> rows(
-            List<ByteSlice> starts, List<@Nullable List<KeyValue>> found) {
+    /// The rows of the table by the beginnings of the ranges that lead to them; nothing for a range of many or wide rows.
+    private Map<ByteSlice, List<Match>> cachedOrRead(Collection<KeyRange> wanted) {
+        Map<ByteSlice, List<Match>> rows = new HashMap<>();
+        List<KeyRange> unread = new ArrayList<>(wanted.size());
+        for (KeyRange range : wanted) {
+            List<KeyValue> cached = cache.get(range.start());
+            if (cached == null) {
+                unread.add(range);
+            } else {
+                rows.put(range.start(), cached.stream().map(this::match).toList());
+            }
+        }
+        if (!unread.isEmpty()) {
+            read(unread, rows);
+        }
+        return rows;
+    }
+
+    private void read(List<KeyRange> unread, Map<ByteSlice, List<Match>> rows) {
+        List<@Nullable List<KeyValue>> found =
+                frame.context().transaction().scanEach(unread, RANGE_ROWS);
         List<KeyValue> all = new ArrayList<>();
         found.forEach(some -> all.addAll(some == null ? List.of() : some));
         Map<ByteSlice, Match> matches = matchesOf(all);
-        Map<ByteSlice, List<Match>> rows = new HashMap<>();
-        for (int i = 0; matches != null && i < starts.size(); i++) {
+        for (int i = 0; matches != null && i < unread.size(); i++) {
             List<KeyValue> entries = found.get(i);
             if (entries != null) {
-                rows.put(
-                        starts.get(i), pick(matches, entries.stream().map(KeyValue::key).toList()));
+                ByteSlice start = unread.get(i).start();
+                List<Match> own = pick(matches, entries.stream().map(KeyValue::key).toList());
+                rows.put(start, own);
+                if (!leftDone && !cache.isFull()) {
+                    cache.put(start, own.stream().map(Match::stored).toList());
+                }
             }
         }
-        return rows;
     }
 
     private void joinByPoints(List<@Nullable Object[]> batch) {
@@ -332,5 +350,6 @@ public final class LookupJoinOperator implements Operator {
         reader.close();
         left.close();
         pending.clear();
+        cache.clear();
     }
 }

@@ -53,6 +53,9 @@ final class OrmSchema {
         INSERT INTO product SELECT g, g % (# / 5) + 1, 'n' || g FROM generate_series(1, #) g;
         INSERT INTO purchase SELECT g, g * 3 % # + 1, 'n' || g FROM generate_series(1, #) g;
         INSERT INTO line SELECT g / 3 + 1, g % 3, g + 1, g * 13 % # + 1, 'n' || g FROM generate_series(0, 3 * # - 1) g;
+        CREATE TABLE log (id int, at date, v int, PRIMARY KEY (id, at)) PARTITION BY RANGE (at);
+        DO $$ BEGIN FOR g IN 0..19 LOOP EXECUTE format('CREATE TABLE log_%s PARTITION OF log FOR VALUES FROM (%L) TO (%L)', g, date '2024-01-01' + g, date '2024-01-02' + g); END LOOP; END $$;
+        INSERT INTO log SELECT g, date '2024-01-01' + g % 20, g FROM generate_series(1, 3 * #) g;
         CREATE INDEX ON usr (org);
         CREATE INDEX ON post (usr, score DESC);
         CREATE INDEX ON post (editor);
