@@ -72,6 +72,16 @@ class JoinPlansTest {
                         line -> line.contains("Nested Loop") || line.contains("Seq Scan on fact"));
     }
 
+    @Test
+    void aConstantLeavesOnlyTheSubqueryOfASemiJoin() {
+        String query =
+                "SELECT * FROM fact f WHERE %s (SELECT FROM mid m WHERE m.v = f.id AND m.v = 15)";
+        assertThat(explain(query.formatted("EXISTS")))
+                .anyMatch(line -> line.contains("(15 = f.id)"));
+        assertThat(explain(query.formatted("NOT EXISTS")))
+                .noneMatch(line -> line.contains("(15 = f.id)"));
+    }
+
     /// Each level could be planned with and without the keys of every level around it.
     @Test
     void nestedSubtreesHaveAPlan() {

@@ -69,20 +69,31 @@ final class PredicateInference {
         }
     }
 
-    /// Only the right side of a left, semi- or anti-join is filtered.
+    /// Only a side whose unmatched rows are dropped is filtered: the right one of a left or anti-join, and both of a
+    /// semi-join.
     private RelNode outerJoin(LogicalJoin node) {
         if (node.getJoinType().generatesNullsOnLeft()) {
             return node;
         }
         Rel.Join join = (Rel.Join) Nodes.requireOperator(node);
         int width = Nodes.width(node.getLeft());
-        List<Expr> inferred = transitive(node, Exprs.conjuncts(join.condition()), width);
-        inferred.replaceAll(conjunct -> Exprs.shift(conjunct, -width));
-        return inferred.isEmpty()
+        int firstTarget = join.kind() == Rel.JoinKind.SEMI ? 0 : width;
+        List<Expr> left = new ArrayList<>();
+        List<Expr> right = new ArrayList<>();
+        for (Expr conjunct : transitive(node, Exprs.conjuncts(join.condition()), firstTarget)) {
+            if (Exprs.slots(conjunct).length() <= width) {
+                left.add(conjunct);
+            } else {
+                right.add(Exprs.shift(conjunct, -width));
+            }
+        }
+        return left.isEmpty() && right.isEmpty()
                 ? node
                 : node.copy(
                         node.getTraitSet(),
-                        List.of(node.getLeft(), Nodes.filter(node.getRight(), inferred)));
+                        List.of(
+                                Nodes.filter(node.getLeft(), left),
+                                Nodes.filter(node.getRight(), right)));
     }
 
     /// Equalities with constants for the columns from `firstTarget` on, over the joined row.
