@@ -51,6 +51,7 @@ final class RootExecution implements Execution {
     @Override
     public void expect(int rows) {
         if (state == State.NEW) {
+            run.noteMayStopEarly();
             root.expect(rows);
         }
     }

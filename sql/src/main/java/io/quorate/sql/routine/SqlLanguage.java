@@ -7,6 +7,7 @@ import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +125,8 @@ public final class SqlLanguage implements Language {
         }
     }
 
-    /// Checking a domain may run statements, so the last one is read through a cursor.
+    /// Checking a domain may run statements, so the last one ends first, or is read through a cursor if all its rows are
+    /// wanted. A cursor reads ahead, which would lock further rows.
     private static void runChecked(
             TypedRoutine routine,
             Prepared body,
@@ -134,15 +136,21 @@ public final class SqlLanguage implements Language {
             Consumer<@Nullable Object> results) {
         BodyStatement last = body.statements.getLast();
         SqlResult result = body.resultOf(routine, runner.describe(last, parameters));
+        Consumer<@Nullable Object[]> checked =
+                row -> {
+                    Object value = result.valueOf(row, runner.format());
+                    result.checkDomains(value, runner);
+                    results.accept(value);
+                };
+        if (rowsMax > 0) {
+            List<@Nullable Object[]> first = new ArrayList<>(rowsMax);
+            runner.run(last, parameters, rowsMax, (_, row) -> first.add(row));
+            first.forEach(checked);
+            return;
+        }
         try (BodyRows rows = runner.open(last, parameters)) {
-            for (int count = 0; rowsMax == 0 || count < rowsMax; count++) {
-                @Nullable Object[] row = rows.next();
-                if (row == null) {
-                    return;
-                }
-                Object value = result.valueOf(row, runner.format());
-                result.checkDomains(value, runner);
-                results.accept(value);
+            for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
+                checked.accept(row);
             }
         }
     }

@@ -59,7 +59,7 @@ public final class LockRowsOperator implements Operator {
             view = frame.run().view();
         }
         isPlain = PlainScans.returnsAllOf(frame.run().root(), node);
-        if (frame.run().view() == null && frame.run().batching().locksAhead(node)) {
+        if (!frame.run().mayStopEarly() && frame.run().batching().locksAhead(node)) {
             batchRowsMax = batchRowsMax();
         }
         input.open();

@@ -24,6 +24,7 @@ public final class Run {
     private final @Nullable SeveralChanges several;
     private Transaction.@Nullable View view;
     private boolean hasSeveralScans;
+    private boolean mayStopEarly;
     private Map<Long, Long> memberRows = Map.of();
     private @Nullable PlanNode root;
 
@@ -130,6 +131,15 @@ public final class Run {
     /// Null unless the run is that of a whole plan.
     public @Nullable PlanNode root() {
         return root;
+    }
+
+    public void noteMayStopEarly() {
+        mayStopEarly = true;
+    }
+
+    /// Whether the caller may leave rows of the result unread.
+    public boolean mayStopEarly() {
+        return mayStopEarly || view != null;
     }
 
     public void lockThrough(Transaction.View cursorView) {

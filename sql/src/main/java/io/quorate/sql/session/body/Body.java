@@ -361,6 +361,7 @@ final class Body implements BodyRunner {
 
     private Result runPlanned(BodyPlan plan, Variables variables, int rowsMax, RowSink sink) {
         RowStatement statement = rowStatement(plan, variables);
+        statement.stopAfter(rowsMax);
         try (StatementResult result = runner.run(statement, false, Forwarding.NONE)) {
             PhysicalPlan physical = Check.present(statement.lastPlan(), "it has run").physical();
             long[] rows = new long[1];

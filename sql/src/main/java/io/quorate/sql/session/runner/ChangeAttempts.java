@@ -89,11 +89,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                         restarts,
                         () -> {
                             try (Execution execution = plan.start(context)) {
-                                for (@Nullable Object[] row = execution.next();
-                                        row != null;
-                                        row = execution.next()) {
-                                    rows.add(row);
-                                }
+                                read(execution, rowsMax(plan), rows);
                                 affectedRows = execution.affectedRows();
                                 memberRows = execution.memberRows();
                             } catch (QuorateException error) {
@@ -109,6 +105,25 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                             context.transaction().endStatement();
                         });
         return rows;
+    }
+
+    /// A statement that changes rows, also inside WITH, always runs to its end.
+    private int rowsMax(CompiledPlan plan) {
+        return plan.physical().changedTables().isEmpty() ? statement.rowsMax() : 0;
+    }
+
+    /// @param rowsMax 0 for all
+    private static void read(Execution execution, int rowsMax, HeldRows rows) {
+        if (rowsMax > 0) {
+            execution.expect(rowsMax);
+        }
+        for (long count = 0; rowsMax == 0 || count < rowsMax; count++) {
+            @Nullable Object[] row = execution.next();
+            if (row == null) {
+                return;
+            }
+            rows.add(row);
+        }
     }
 
     @Override

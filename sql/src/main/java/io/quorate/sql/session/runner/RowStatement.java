@@ -13,6 +13,7 @@ public final class RowStatement {
     private final Function<Schema, CompiledPlan> planning;
     private final @Nullable Object[] parameters;
     private final @Nullable Meter meter;
+    private int rowsMax;
     private @Nullable CompiledPlan plan;
     private @Nullable Schema plannedFor;
 
@@ -29,6 +30,15 @@ public final class RowStatement {
 
     public static RowStatement of(Function<Schema, CompiledPlan> planning) {
         return new RowStatement(planning, NO_PARAMETERS, null);
+    }
+
+    /// Promises that no more than so many rows will be fetched, so that a query locks no others. 0 for all.
+    public void stopAfter(int rows) {
+        rowsMax = rows;
+    }
+
+    int rowsMax() {
+        return rowsMax;
     }
 
     public CompiledPlan planFor(Schema schema) {
