@@ -33,6 +33,20 @@ public final class Hierarchy {
         return all;
     }
 
+    /// All tables above it, level by level, each once.
+    public static List<TableDescriptor> ancestors(TableDescriptor table, Schema schema) {
+        List<TableDescriptor> all = new ArrayList<>(List.of(table));
+        Set<Long> seen = new HashSet<>();
+        for (int i = 0; i < all.size(); i++) {
+            for (TableDescriptor parent : parents(all.get(i), schema)) {
+                if (seen.add(parent.oid())) {
+                    all.add(parent);
+                }
+            }
+        }
+        return all.subList(1, all.size());
+    }
+
     /// The table and all below it, level by level, each once.
     public static List<TableDescriptor> tree(TableDescriptor table, Schema schema) {
         List<TableDescriptor> all = new ArrayList<>(List.of(table));
@@ -51,6 +65,19 @@ public final class Hierarchy {
     /// The table with its partitions at all levels, but without the children of INHERITS.
     public static List<TableDescriptor> withPartitions(TableDescriptor table, Schema schema) {
         return table.isPartitioned() ? tree(table, schema) : List.of(table);
+    }
+
+    /// Whether a table has gained children and is otherwise the same to its writers.
+    public static boolean hasOnlyGainedChildren(long oid, Schema before, Schema after) {
+        TableDescriptor old = before.table(oid);
+        TableDescriptor now = after.table(oid);
+        return old != null
+                && now != null
+                && after.childrenOf(now).size() > before.childrenOf(old).size()
+                && after.referencesTo(now).size() == before.referencesTo(old).size()
+                && now.compatibleWith(old)
+                        .withBlockedIn(0)
+                        .equals(old.compatibleWith(old).withBlockedIn(0));
     }
 
     /// The key of a partitioned table with the bounds of its partitions, one level deep.

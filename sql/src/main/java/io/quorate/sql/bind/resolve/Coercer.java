@@ -62,6 +62,10 @@ public final class Coercer {
     /// Null where the context allows no way.
     public @Nullable Expr toOrNull(Expr expr, SqlType type, CastContext context, int position) {
         SqlType source = expr.type();
+        Coercion toParent = ParentRows.find(source, type, binding.context().schema());
+        if (toParent != null) {
+            return new Expr.Cast(expr, type, toParent, context == CastContext.EXPLICIT);
+        }
         if (source.sameTypeAs(type) && (type.typmod() == -1 || type.typmod() == source.typmod())) {
             return expr instanceof Expr.Row ? settled(expr, position) : expr;
         }

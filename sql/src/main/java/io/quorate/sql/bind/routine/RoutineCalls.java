@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.ParentRows;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves one call to a user's routine, and arranges its arguments.
@@ -129,7 +131,10 @@ public final class RoutineCalls {
                 withoutOtherDomains(candidates).stream()
                         .map(routine -> overload(routine, path))
                         .toList();
-        List<SqlType> types = new ArrayList<>(written.types());
+        List<SqlType> types = new ArrayList<>();
+        for (int i = 0; i < written.types().size(); i++) {
+            types.add(typeTaken(written, i, overloads));
+        }
         if (overloads.stream()
                         .noneMatch(each ->
                                 each.types().stream()
@@ -151,6 +156,27 @@ public final class RoutineCalls {
                 overloads,
                 mayBeBuiltIn ? binding.functions() : null,
                 path.indexOf(Schema.PG_CATALOG));
+    }
+
+    /// The type of an argument. A child table's row counts as that of the nearest table above it that an overload takes,
+    /// unless one takes its own.
+    private SqlType typeTaken(WrittenArguments written, int argument, List<Overload> overloads) {
+        SqlType own = written.types().get(argument);
+        List<SqlType> above = ParentRows.typesAbove(own, schema);
+        if (above.isEmpty()) {
+            return own;
+        }
+        List<SqlType> taken = new ArrayList<>();
+        for (Overload overload : overloads) {
+            int[] places = overload.parameters().places(written, overload.types().size());
+            if (places != null) {
+                taken.add(overload.types().get(places[argument]));
+            }
+        }
+        return Stream.concat(Stream.of(own), above.stream())
+                .filter(type -> taken.stream().anyMatch(type::sameTypeAs))
+                .findFirst()
+                .orElse(own);
     }
 
     /// Values have the base types of their domains. Of overloads that differ only in domains, those stay that agree best

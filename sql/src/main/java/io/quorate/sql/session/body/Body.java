@@ -11,6 +11,7 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Portal.RowSink;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.bind.ProcedureCall;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -502,7 +503,8 @@ final class Body implements BodyRunner {
         Schema after = session.schema();
         for (Body each = this; each != null; each = each.parent) {
             for (TableDescriptor table : each.caller.changedTables()) {
-                if (!Objects.equals(before.table(table.oid()), after.table(table.oid()))) {
+                if (!Objects.equals(before.table(table.oid()), after.table(table.oid()))
+                        && !Hierarchy.hasOnlyGainedChildren(table.oid(), before, after)) {
                     throw new QuorateException(
                             ErrorCode.OBJECT_IN_USE,
                             "cannot "
