@@ -140,6 +140,7 @@ final class Drops {
 
     /// The columns, attributes and domains of a type.
     private void addColumns(TypeDescriptor type, Schema schema, String on) {
+        addTablesPartitionedBy(type, schema, on);
         for (TableDescriptor table : schema.mentioning(type.oid(), TableDescriptor.class)) {
             if (tables.containsKey(table.oid()) || table.query() != null) {
                 continue;
@@ -168,6 +169,20 @@ final class Drops {
                 dependents.going(other.oid());
                 dependents.add("type " + session.shown(other.schema(), other.name()), on);
                 addUses(other, schema);
+            }
+        }
+    }
+
+    /// A table cannot lose a column of its partition key, so it goes as a whole.
+    private void addTablesPartitionedBy(TypeDescriptor type, Schema schema, String on) {
+        for (TableDescriptor table : schema.mentioning(type.oid(), TableDescriptor.class)) {
+            if (table.isPartitioned()
+                    && UserTypes.columnsOf(type, table).stream()
+                            .anyMatch(column -> PartitionChanges.isInKey(table, column.name()))
+                    && tables.putIfAbsent(table.oid(), table) == null) {
+                dependents.going(table.oid());
+                dependents.add(session.described(table), on);
+                addDependents(table, schema);
             }
         }
     }

@@ -429,22 +429,18 @@ public final class PartitionChanges {
         }
     }
 
+    /// Whether a partition key of the table uses a column.
+    public static boolean isInKey(TableDescriptor table, String column) {
+        Partitioning shared = table.partitioning();
+        return (shared == null ? table.inheritance().keys() : shared.allKeys())
+                .stream().anyMatch(key -> StoredExpressions.namesColumn(key, column));
+    }
+
     /// 42P16 where the partitions of a table need a column as it is.
     ///
     /// @param change as messages call it: `drop column`
     static void refuseChange(TableDescriptor table, String column, String change) {
-        boolean[] used = {
-            table.inheritance().keys().stream()
-                    .anyMatch(key -> StoredExpressions.namesColumn(key, column))
-        };
-        Partitioning partitioning = table.partitioning();
-        if (partitioning != null) {
-            partitioning.mapKeys(key -> {
-                used[0] |= StoredExpressions.namesColumn(key, column);
-                return key;
-            });
-        }
-        if (used[0]) {
+        if (isInKey(table, column)) {
             throw new QuorateException(
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "cannot "
