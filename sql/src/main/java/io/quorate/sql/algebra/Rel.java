@@ -48,13 +48,24 @@ public sealed interface Rel {
     ///     the rows have NULL there
     /// @param tree null for the relation's own rows. Otherwise the planner replaces the scan with those of the members.
     ///     With INHERITS the slot of the key is always there, and has at least the member's prefix
+    /// @param partition null unless it is one of the scans that have replaced that of a partitioned table
     record Scan(
             Relation relation,
             String alias,
             boolean withKey,
             List<BoundStatement.Assignment> hidden,
-            @Nullable TableTree tree)
+            @Nullable TableTree tree,
+            @Nullable PartitionOf partition)
             implements Leaf {
+        public Scan(
+                Relation relation,
+                String alias,
+                boolean withKey,
+                List<BoundStatement.Assignment> hidden,
+                @Nullable TableTree tree) {
+            this(relation, alias, withKey, hidden, tree, null);
+        }
+
         public Scan(
                 Relation relation,
                 String alias,
@@ -84,6 +95,11 @@ public sealed interface Rel {
             return this;
         }
     }
+
+    /// The place of a scanned partition in its table.
+    ///
+    /// @param scanned how many of the table's partitions are scanned together
+    record PartitionOf(TableTree tree, TableTree.Member member, int scanned) {}
 
     /// The rows of a table that its row-level security policies show. Unlike a [Filter], the condition stays with the scan,
     /// and nothing else is evaluated for a row until it holds.

@@ -27,7 +27,13 @@ public final class TableTree {
     private final boolean rewritesUpdates;
     private final Map<ByteSlice, Member> byPrefix = new HashMap<>();
 
+    /// By the number of a member.
+    private final Map<Integer, List<Step>> paths = new HashMap<>();
+
     public sealed interface Node {}
+
+    /// From a partitioned table to one of its partitions, as its map numbers them.
+    public record Step(Branch branch, int partition) {}
 
     /// A table that holds rows.
     ///
@@ -67,6 +73,25 @@ public final class TableTree {
         hasTriggers = members.stream().anyMatch(member -> !member.table().triggers().isEmpty());
         rewritesUpdates = members.stream().anyMatch(member -> member.table().rewritesUpdates());
         members.forEach(member -> byPrefix.put(member.prefix(), member));
+        addPaths(top, List.of());
+    }
+
+    private void addPaths(Node node, List<Step> path) {
+        switch (node) {
+            case Member member -> paths.put(member.number(), path);
+            case Branch branch -> {
+                for (int i = 0; i < branch.partitions().size(); i++) {
+                    List<Step> longer = new ArrayList<>(path);
+                    longer.add(new Step(branch, i));
+                    addPaths(branch.partitions().get(i), longer);
+                }
+            }
+        }
+    }
+
+    /// The way from the root of a partitioned table down to a member.
+    public List<Step> pathTo(Member member) {
+        return Check.present(paths.get(member.number()), "the member is a partition");
     }
 
     public TableDescriptor root() {

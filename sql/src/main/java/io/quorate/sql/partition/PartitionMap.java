@@ -241,6 +241,15 @@ public final class PartitionMap {
         return partitions;
     }
 
+    public boolean ownsAny(int partition, BitSet slots) {
+        for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+            if (owners.get(slot) == partition) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// The partitions in the order of their bounds, the default one last.
     public List<Integer> inOrder(List<Bound> bounds) {
         Set<Integer> order = new LinkedHashSet<>(owners);

@@ -6,6 +6,7 @@ import io.quorate.sql.row.KeyComparison;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Which index entries a scan reads, and in which direction.
 ///
@@ -13,13 +14,15 @@ import java.util.stream.Collectors;
 /// @param spans may overlap; each row is returned once
 /// @param conditions the conjuncts that the spans come from
 /// @param implied the predicate of a partial index
+/// @param guard null unless the table is a partition that may be pruned
 public record IndexAccess(
         IndexDescriptor index,
         Kind kind,
         List<Span> spans,
         boolean reverse,
         List<Expr> conditions,
-        List<Expr> implied) {
+        List<Expr> implied,
+        @Nullable PartitionGuard guard) {
     public enum Kind {
         /// Whole keys of a unique index.
         POINTS,
@@ -36,7 +39,11 @@ public record IndexAccess(
     public record Constraint(KeyComparison comparison, List<Scalar> operands, SqlType type) {}
 
     public IndexAccess withConditions(List<Expr> newConditions) {
-        return new IndexAccess(index, kind, spans, reverse, newConditions, implied);
+        return new IndexAccess(index, kind, spans, reverse, newConditions, implied, guard);
+    }
+
+    public IndexAccess withGuard(@Nullable PartitionGuard newGuard) {
+        return new IndexAccess(index, kind, spans, reverse, conditions, implied, newGuard);
     }
 
     public boolean isPoint() {

@@ -46,8 +46,14 @@ public sealed interface PlanNode {
     /// Every row of a table.
     ///
     /// @param withKey whether the row's key follows its columns
+    /// @param guard null unless the table is a partition that may be pruned
     record TableScan(
-            TableRows table, String alias, boolean withKey, @Nullable Scalar filter, double rows)
+            TableRows table,
+            String alias,
+            boolean withKey,
+            @Nullable Scalar filter,
+            @Nullable PartitionGuard guard,
+            double rows)
             implements Leaf {}
 
     /// The rows of a table that an index leads to.
@@ -302,7 +308,10 @@ public sealed interface PlanNode {
             @Nullable Scalar endOffset) {}
 
     /// Rows that all invocations of a correlated subquery share. Its input is not correlated.
-    record Materialize(PlanNode input, double rows) implements Single {}
+    ///
+    /// @param guard whether one invocation needs them; null for always
+    record Materialize(PlanNode input, @Nullable PartitionGuard guard, double rows)
+            implements Single {}
 
     record Sort(PlanNode input, List<SortKey> keys, double rows) implements Single {}
 
@@ -344,6 +353,15 @@ public sealed interface PlanNode {
             List<SqlType> types,
             double rows)
             implements PlanNode {
+        /// Whether it is a UNION ALL.
+        public boolean isAppend() {
+            return kind == SetKind.UNION && all;
+        }
+
+        public SetOperation withInputs(PlanNode newLeft, PlanNode newRight) {
+            return new SetOperation(kind, all, newLeft, newRight, types, rows);
+        }
+
         @Override
         public List<PlanNode> inputs() {
             return List.of(left, right);

@@ -7,7 +7,9 @@ import io.quorate.sql.algebra.Expr.Subquery;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the [Scalar]s of a plan, by planning the subqueries in expressions.
@@ -31,6 +33,10 @@ public final class ScalarCompiler {
 
     private final SubqueryPlanner planner;
     private final boolean hashesLists;
+
+    /// The subqueries without arguments, by the identity of their query. Copies of one, as in the filters of partitions, get
+    /// the same plan, and so the same result.
+    private final Map<Rel, Subplan> independent = new IdentityHashMap<>(0);
 
     public ScalarCompiler(SubqueryPlanner planner, boolean hashesLists) {
         this.hashesLists = hashesLists;
@@ -60,6 +66,11 @@ public final class ScalarCompiler {
             planSubqueries(operand, subplans);
         }
         if (expr instanceof Subquery subquery) {
+            Subplan original = independent.get(subquery.query());
+            if (original != null && isCopy(subquery, original.subquery())) {
+                subplans.add(new Subplan(subquery, original.plan(), null));
+                return;
+            }
             PlanNode plan =
                     subquery.kind() == Expr.SubqueryKind.EXISTS
                             ? planner.planFirstRow(withoutOutputs(subquery.query()))
@@ -67,7 +78,17 @@ public final class ScalarCompiler {
             GroupedPlan grouped =
                     subquery.arguments().isEmpty() ? null : planner.planGrouped(subquery, plan);
             subplans.add(new Subplan(subquery, plan, grouped));
+            if (subquery.arguments().isEmpty()) {
+                independent.put(subquery.query(), subplans.getLast());
+            }
         }
+    }
+
+    private static boolean isCopy(Subquery subquery, Subquery original) {
+        return subquery.arguments().isEmpty()
+                && subquery.kind() == original.kind()
+                && subquery.initPlan() == original.initPlan()
+                && subquery.comparisons().equals(original.comparisons());
     }
 
     /// Leaves out what the executor skips because the result is certain.

@@ -2,6 +2,7 @@ package io.quorate.sql.exec.aggregate;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.exec.coprocessor.FragmentResult;
+import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
 import io.quorate.sql.exec.runtime.JoinKeys;
@@ -101,6 +102,9 @@ public final class FinalAggregateOperator implements Operator {
 
     /// Whether the regions did it.
     private boolean gather(PlanNode.Gather part) {
+        if (!frame.admits(part.scan().guard(), Evaluator.NO_ROW)) {
+            return true;
+        }
         try (Gathering gathering =
                 Gathering.start(
                         part, TableScanOperator.rangeOf(part.scan()), keyFilters(part), frame)) {

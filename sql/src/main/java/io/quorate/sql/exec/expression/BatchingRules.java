@@ -57,7 +57,12 @@ final class BatchingRules {
                 && isCorrelated(List.of(scan.filter()))) {
             return new PlanNode.Filter(
                     new PlanNode.TableScan(
-                            scan.table(), scan.alias(), scan.withKey(), null, scan.rows()),
+                            scan.table(),
+                            scan.alias(),
+                            scan.withKey(),
+                            null,
+                            scan.guard(),
+                            scan.rows()),
                     scan.filter(),
                     scan.rows());
         }

@@ -8,6 +8,7 @@ import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
@@ -100,7 +101,8 @@ public final class PlanCompiler {
         }
         effects += BatchingRules.hasEffects(node) ? 1 : 0;
         switch (node) {
-            case PlanNode.TableScan scan -> scalar(scan.filter());
+            case PlanNode.TableScan scan -> guard(scan.guard()).scalar(scan.filter());
+            case PlanNode.Materialize shared -> guard(shared.guard());
             case PlanNode.IndexScan scan -> access(scan.access(), scan.filter());
             case PlanNode.ViewScan scan -> scalar(scan.filter());
             case PlanNode.Values values -> values(values);
@@ -138,7 +140,7 @@ public final class PlanCompiler {
             case PlanNode.PartialAggregate _ -> {}
             case PlanNode.Staged _, PlanNode.Given _, PlanNode.Sort _, PlanNode.Distinct _ -> {}
             case PlanNode.SetOperation _, PlanNode.With _, PlanNode.CommonScan _ -> {}
-            case PlanNode.Recursive _, PlanNode.LockRows _, PlanNode.Materialize _ -> {}
+            case PlanNode.Recursive _, PlanNode.LockRows _ -> {}
         }
         if (effects == effectsBefore + 1) {
             withOneEffect.add(node);
@@ -166,7 +168,11 @@ public final class PlanCompiler {
                 column.forEach(constraint -> scalars(constraint.operands()));
             }
         }
-        return scalar(filter);
+        return guard(access.guard()).scalar(filter);
+    }
+
+    private PlanCompiler guard(@Nullable PartitionGuard guard) {
+        return guard == null ? this : scalars(guard.operands());
     }
 
     private void join(PlanNode.HashJoin join) {

@@ -36,6 +36,20 @@ import org.jspecify.annotations.Nullable;
 final class SubqueryEvaluator implements Evaluator {
     private record InitPlanKey(int id) {}
 
+    /// Identifies the copies of a subquery by the plan that they share, without hashing it.
+    private record PlanKey(PlanNode plan) {
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public boolean equals(@Nullable Object other) {
+            return other instanceof PlanKey that && plan == that.plan;
+        }
+
+        @Override
+        public int hashCode() {
+            return System.identityHashCode(plan);
+        }
+    }
+
     private final Subquery subquery;
     private final PlanNode plan;
     private final @Nullable GroupedPlan grouped;
@@ -57,7 +71,10 @@ final class SubqueryEvaluator implements Evaluator {
         this.grouped = subplan.grouped();
         this.left = left;
         this.arguments = arguments;
-        this.cacheKey = subquery.initPlan() == 0 ? this : new InitPlanKey(subquery.initPlan());
+        this.cacheKey =
+                subquery.initPlan() != 0
+                        ? new InitPlanKey(subquery.initPlan())
+                        : subplan.isIndependent() ? new PlanKey(plan) : this;
         this.readsRow = !subquery.arguments().stream().allMatch(Expr.Correlated.class::isInstance);
         this.isVolatile = Rels.isVolatile(subquery.query());
         this.isPredictable =

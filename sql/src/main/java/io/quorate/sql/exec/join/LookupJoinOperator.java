@@ -54,6 +54,7 @@ public final class LookupJoinOperator implements Operator {
     private final IndexReader reader;
     private final boolean indexOnly;
     private final boolean batchesRanges;
+    private final boolean dropsUnmatched;
     private final ArrayDeque<Lookup> pending = new ArrayDeque<>();
     private final RangeCache cache = new RangeCache();
     private @Nullable Lookup current;
@@ -75,6 +76,7 @@ public final class LookupJoinOperator implements Operator {
         this.node = node;
         this.left = frame.operator(node.input());
         this.frame = frame;
+        this.dropsUnmatched = node.kind() == JoinKind.INNER || node.kind() == JoinKind.SEMI;
         this.table = node.table();
         this.indexOnly = node.isIndexOnly();
         this.reader = new IndexReader(table, node.access(), indexOnly, frame);
@@ -182,6 +184,10 @@ public final class LookupJoinOperator implements Operator {
                 break;
             }
             Cancellation.step();
+            // Rows for other partitions would thin out the batch.
+            if (dropsUnmatched && !frame.admits(node.access().guard(), row)) {
+                continue;
+            }
             batch.add(row);
             bytes += ValueSize.ofRow(row);
         }

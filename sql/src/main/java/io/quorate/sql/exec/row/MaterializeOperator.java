@@ -2,6 +2,7 @@ package io.quorate.sql.exec.row;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.exec.runtime.CommonTable;
+import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.RowSource;
@@ -24,17 +25,23 @@ public final class MaterializeOperator implements Operator {
     }
 
     private final PlanNode.Materialize node;
-    private final Frame statement;
+    private final Frame frame;
     private @Nullable RowSource rows;
 
     public MaterializeOperator(PlanNode.Materialize node, Frame frame) {
         this.node = node;
-        this.statement = frame.statement();
+        this.frame = frame;
     }
 
     @Override
     public void open() {
-        rows = statement.kept(new Key(node), () -> new CommonTable(node.input(), statement)).read();
+        if (frame.admits(node.guard(), Evaluator.NO_ROW)) {
+            Frame statement = frame.statement();
+            rows =
+                    statement
+                            .kept(new Key(node), () -> new CommonTable(node.input(), statement))
+                            .read();
+        }
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.quorate.sql.exec.runtime;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.function.CallContext;
+import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import java.util.ArrayList;
@@ -134,6 +137,27 @@ public final class Frame {
     /// Whether an optional condition lets a row pass.
     public boolean passes(@Nullable Scalar condition, @Nullable Object[] row) {
         return condition == null || evaluator(condition).holds(this, row);
+    }
+
+    /// Whether a partition has to be read for an outer row.
+    public boolean admits(@Nullable PartitionGuard guard, @Nullable Object[] row) {
+        if (guard == null) {
+            return true;
+        }
+        @Nullable Object[] values = new Object[guard.operands().size()];
+        for (int i = 0; i < values.length; i++) {
+            Scalar operand = guard.operands().get(i);
+            try {
+                values[i] = evaluate(operand, row);
+            } catch (QuorateException failure) {
+                if (!operand.subplans().isEmpty() || Exprs.callsRoutine(operand.expr())) {
+                    throw failure;
+                }
+                // Another condition may protect the operand. If none does, the scan fails alike.
+                return true;
+            }
+        }
+        return guard.test().admits(values, call.format());
     }
 
     public @Nullable Object argument(int index) {

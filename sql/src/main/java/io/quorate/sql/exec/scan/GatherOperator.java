@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.coprocessor.FragmentResult;
+import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.JoinKeys;
 import io.quorate.sql.exec.runtime.MeasuredOperator;
@@ -45,6 +46,7 @@ public final class GatherOperator implements Operator {
     private int probeRowsLeft;
     private int probedRows;
     private boolean isPushedDown;
+    private boolean isPruned;
 
     /// What neither the probe nor the regions were asked for yet.
     private @Nullable KeyRange rest;
@@ -79,6 +81,10 @@ public final class GatherOperator implements Operator {
 
     @Override
     public void open() {
+        if (!frame.admits(node.scan().guard(), Evaluator.NO_ROW)) {
+            isPruned = true;
+            return;
+        }
         KeyRange table = TableScanOperator.rangeOf(node.scan());
         if (expectedRows > 0 && expectedRows <= PROBE_ROWS_MAX) {
             probeRowsLeft = expectedRows + (node.scan().filter() == null ? 0 : PROBE_SLACK_ROWS);
@@ -181,7 +187,7 @@ public final class GatherOperator implements Operator {
             gathering = null;
         }
         Meter meter = frame.context().meter();
-        if (meter != null && (probedRows > 0 || !isPushedDown)) {
+        if (meter != null && !isPruned && (probedRows > 0 || !isPushedDown)) {
             meter.probed(node, probedRows, isPushedDown);
         }
         rows = null;

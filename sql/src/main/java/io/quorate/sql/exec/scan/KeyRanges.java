@@ -54,6 +54,9 @@ public final class KeyRanges {
     /// The keys of a point access, ascending and distinct.
     public static List<ByteSlice> points(
             TableRows rows, IndexAccess access, Frame frame, @Nullable Object[] row) {
+        if (!frame.admits(access.guard(), row)) {
+            return List.of();
+        }
         List<ByteSlice> keys = new ArrayList<>(1);
         for (Span span : access.spans()) {
             KeyRanges ranges = new KeyRanges(rows, span, frame, row);
@@ -70,6 +73,9 @@ public final class KeyRanges {
             IndexDescriptor index,
             Frame frame,
             @Nullable Object[] row) {
+        if (!frame.admits(access.guard(), row)) {
+            return List.of();
+        }
         List<KeyRange> ranges = new ArrayList<>();
         for (Span span : access.spans()) {
             if (span.index().equals(index)) {

@@ -47,7 +47,9 @@ public final class TableScanOperator implements Operator {
 
     @Override
     public void open() {
-        cursor = frame.context().transaction().scan(range, false, expectedRows);
+        if (frame.admits(node.guard(), Evaluator.NO_ROW)) {
+            cursor = frame.context().transaction().scan(range, false, expectedRows);
+        }
     }
 
     @Override

@@ -49,7 +49,13 @@ final class ConditionForms {
         }
         return hidden.equals(scan.hidden())
                 ? scan
-                : new Rel.Scan(scan.relation(), scan.alias(), scan.withKey(), hidden);
+                : new Rel.Scan(
+                        scan.relation(),
+                        scan.alias(),
+                        scan.withKey(),
+                        hidden,
+                        scan.tree(),
+                        scan.partition());
     }
 
     private static boolean mayChange(Expr expr) {

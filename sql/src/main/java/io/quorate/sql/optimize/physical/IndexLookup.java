@@ -8,25 +8,36 @@ import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.range.AccessPath;
 import io.quorate.sql.optimize.range.AccessPaths;
+import io.quorate.sql.optimize.range.MemberFilter;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.row.TableRows;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
 
 /// An access path to a table whose key operands come from an outer row.
 ///
 /// @param path over the outer row followed by the table's
 /// @param once the cost of the path for one outer row
-record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path, Cost once) implements Lookup {
+/// @param pruning null unless the table is a partition that only some outer rows lead to
+record IndexLookup(
+        LogicalScan scan,
+        int outerWidth,
+        AccessPath path,
+        Cost once,
+        @Nullable MemberFilter pruning)
+        implements Lookup {
     /// The paths that use at least one join conjunct.
     ///
     /// @param conjuncts over the outer row followed by the table's
@@ -41,6 +52,7 @@ record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path, Cost once)
         conjuncts.forEach(conjunct -> all.add(read.typed(conjunct, outerWidth)));
         List<Expr> joining = List.copyOf(all);
         read.conjuncts().forEach(conjunct -> all.add(Exprs.shift(conjunct, outerWidth)));
+        MemberFilter pruning = MemberFilter.of(read.scan(), all, outerWidth);
         return AccessPaths.of(
                         read.requireTable(),
                         read.scan().hidden(),
@@ -49,18 +61,19 @@ record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path, Cost once)
                         expr -> !Exprs.isVolatile(expr) && Exprs.slots(expr).length() <= outerWidth)
                 .stream()
                 .filter(path -> !Collections.disjoint(path.conditions(), joining))
-                .map(path -> of(scan, outerWidth, path))
+                .map(path -> of(scan, outerWidth, path, pruning))
                 .toList();
     }
 
-    private static IndexLookup of(LogicalScan scan, int outerWidth, AccessPath path) {
+    private static IndexLookup of(
+            LogicalScan scan, int outerWidth, AccessPath path, @Nullable MemberFilter pruning) {
         Cost once =
                 CostModel.indexScan(
                         scan.read().requireTable(),
                         path,
                         read(scan, outerWidth, path).isCoveredBy(path, List.of()),
                         IndexScan.entries(scan, path, outerWidth));
-        return new IndexLookup(scan, outerWidth, path, once);
+        return new IndexLookup(scan, outerWidth, path, once, pruning);
     }
 
     @Override
@@ -70,7 +83,10 @@ record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path, Cost once)
 
     @Override
     public Cost cost(double outerRows) {
-        return CostModel.lookupJoin(path, once, outerRows);
+        return pruning == null
+                ? CostModel.lookupJoin(path, once, outerRows)
+                : CostModel.lookupJoin(path, once, outerRows * pruning.share())
+                        .plus(CostModel.pipelined(outerRows));
     }
 
     @Override
@@ -99,7 +115,9 @@ record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path, Cost once)
                 residual.add(placed.apply(conjunct));
             }
         }
-        IndexAccess access = path.access(operand -> builder.compile(placed.apply(operand)));
+        Function<Expr, Scalar> compiler = operand -> builder.compile(placed.apply(operand));
+        IndexAccess access =
+                path.access(compiler).withGuard(pruning == null ? null : pruning.guard(compiler));
         Rel.Scan table = scan.read().scan();
         return new PlanNode.LookupJoin(
                 kind,

@@ -14,6 +14,7 @@ import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import java.util.BitSet;
@@ -82,15 +83,22 @@ record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
             return new PlanNode.ViewScan(view, alias, builder.condition(conjuncts), rows);
         }
         TableRows table = read.rows(conjuncts);
+        PartitionGuard guard = read.guard(builder.compiler());
         if (pushed < 0) {
             return new PlanNode.TableScan(
                     table,
                     alias,
                     read.scan().withKey(),
                     read.filter(conjuncts, builder.compiler()),
+                    guard,
                     rows);
         }
         List<Expr> remote = conjuncts.subList(0, pushed);
+        // A subquery over a small table asks its regions once, not for each outer row.
+        boolean isShared =
+                isCorrelated(local())
+                        && !isCorrelated(remote)
+                        && tableRows() < RegionPushdown.CORRELATED_ROWS_MIN;
         PlanNode gathered =
                 builder.pushdown()
                         .scan(
@@ -99,19 +107,15 @@ record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
                                         alias,
                                         false,
                                         read.filter(remote, builder.compiler()),
+                                        isShared ? null : guard,
                                         sentRows()),
                                 remote,
                                 sentColumns());
         if (isFullyPushed()) {
             return gathered;
         }
-        // A subquery over a small table asks its regions once, not for each outer row.
         PlanNode input =
-                isCorrelated(local())
-                                && !isCorrelated(remote)
-                                && tableRows() < RegionPushdown.CORRELATED_ROWS_MIN
-                        ? new PlanNode.Materialize(gathered, gathered.rows())
-                        : gathered;
+                isShared ? new PlanNode.Materialize(gathered, guard, gathered.rows()) : gathered;
         return new PlanNode.Filter(
                 input,
                 Check.present(read.filter(local(), builder.compiler()), "some conjuncts stay"),

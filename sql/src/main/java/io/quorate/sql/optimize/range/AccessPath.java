@@ -140,7 +140,8 @@ public final class AccessPath {
             }
             planned.add(new IndexAccess.Span(span.index(), List.copyOf(columns), span.byRowKey()));
         }
-        return new IndexAccess(index, kind, List.copyOf(planned), reverse, conditions, implied);
+        return new IndexAccess(
+                index, kind, List.copyOf(planned), reverse, conditions, implied, null);
     }
 
     List<Span> spans() {

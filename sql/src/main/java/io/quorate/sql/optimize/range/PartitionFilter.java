@@ -92,15 +92,7 @@ public final class PartitionFilter {
                 BitSet slots = new BitSet();
                 for (Term term : Check.present(terms.get(branch.keys()), "every key has terms")) {
                     Cancellation.step();
-                    // IS NULL also holds for a record of NULLs.
-                    boolean hasRecord =
-                            map.types().stream().anyMatch(type -> type.kind() == TypeKind.RECORD);
-                    slots.or(
-                            hasRecord
-                                    ? map.allSlots()
-                                    : map.strategy() == Partitioning.Strategy.HASH
-                                            ? hashed(term, map, known)
-                                            : ordered(term, map, known));
+                    slots.or(slots(term, map, known));
                 }
                 BitSet partitions = map.partitionsOf(slots);
                 for (int i = partitions.nextSetBit(0); i >= 0; i = partitions.nextSetBit(i + 1)) {
@@ -108,6 +100,17 @@ public final class PartitionFilter {
                 }
             }
         }
+    }
+
+    /// The slots that may hold rows which satisfy the term.
+    static BitSet slots(Term term, PartitionMap map, KnownValues known) {
+        // IS NULL also holds for a record of NULLs.
+        if (map.types().stream().anyMatch(type -> type.kind() == TypeKind.RECORD)) {
+            return map.allSlots();
+        }
+        return map.strategy() == Partitioning.Strategy.HASH
+                ? hashed(term, map, known)
+                : ordered(term, map, known);
     }
 
     /// A column narrows the slots if all before it have one value.

@@ -9,6 +9,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
@@ -111,6 +112,12 @@ public final class TableRead {
         return compiler.condition(ordered);
     }
 
+    /// Null unless it reads a partition that subqueries or the arguments of its own query may prune.
+    public @Nullable PartitionGuard guard(ScalarCompiler compiler) {
+        MemberFilter filter = MemberFilter.of(scan, conjuncts, 0);
+        return filter == null ? null : filter.guard(compiler::compile);
+    }
+
     /// The columns that operators above the scan read; the others may be NULL.
     public BitSet columns() {
         return columns;
@@ -166,7 +173,7 @@ public final class TableRead {
                 rows(path.rest()),
                 scan.alias(),
                 scan.withKey(),
-                path.access(compiler::compile),
+                path.access(compiler::compile).withGuard(guard(compiler)),
                 filter(path.rest(), compiler),
                 rows);
     }

@@ -200,7 +200,8 @@ public final class TreeExpansion {
                             KnownConditions.and(conditions, policy),
                             expandSubqueries(policy)));
         }
-        // A subquery is planned once, above the union.
+        // A subquery is expanded once, above the union, so that all members share its plan and its
+        // result.
         if (rel instanceof Rel.Filter(Rel.Scan scan, Expr condition)
                 && scan.tree() != null
                 && !Exprs.containsSubquery(condition)) {
@@ -251,7 +252,8 @@ public final class TreeExpansion {
                             : tree.allMembers();
         }
         membersRead.computeIfAbsent(tree, _ -> new BitSet()).or(chosen);
-        furtherScans += Math.max(0, chosen.cardinality() - 1);
+        int count = chosen.cardinality();
+        furtherScans += Math.max(0, count - 1);
         List<Rel> branches = new ArrayList<>();
         for (int number : chosen.stream().toArray()) {
             Cancellation.step();
@@ -260,17 +262,20 @@ public final class TreeExpansion {
             readThrough
                     .computeIfAbsent(tree.root().oid(), _ -> new ArrayList<>())
                     .add(member.table());
-            branches.add(scanOf(member, scan, filter));
+            Rel.PartitionOf partition =
+                    tree.isPartitioned() ? new Rel.PartitionOf(tree, member, count) : null;
+            branches.add(scanOf(member, partition, scan, filter));
         }
         return branches.isEmpty() ? new Rel.Values(scan.types(), List.of()) : unionOf(branches);
     }
 
     /// The member's rows as rows of the tree's scan.
-    private static Rel scanOf(Member member, Rel.Scan ofTree, Expr filter) {
+    private static Rel scanOf(
+            Member member, Rel.@Nullable PartitionOf partition, Rel.Scan ofTree, Expr filter) {
         TableDescriptor table = member.table();
         String alias =
                 ofTree.alias().equals(ofTree.relation().name()) ? table.name() : ofTree.alias();
-        Rel scan = new Rel.Scan(table, alias, ofTree.withKey(), member.hidden());
+        Rel scan = new Rel.Scan(table, alias, ofTree.withKey(), member.hidden(), null, partition);
         List<SqlType> types = ofTree.types();
         List<Expr> columns = new ArrayList<>(types.stream().map(Expr.Constant::nullOf).toList());
         boolean isSame = scan.types().equals(types);

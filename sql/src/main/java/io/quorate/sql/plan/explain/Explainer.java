@@ -9,21 +9,25 @@ import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
 import io.quorate.sql.row.TableRows;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Puts plans into the words of PostgreSQL's EXPLAIN.
 final class Explainer {
     private final boolean verbose;
     private final ExprText.Constants constants;
+    private final Set<PlanNode> shownSubplans = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Expr.Subquery, String> subqueryNames = new LinkedHashMap<>();
     // Of the step that is being described.
     private List<PlanStep.Detail> lines = new ArrayList<>();
@@ -60,6 +64,9 @@ final class Explainer {
             with.tables().forEach(table -> steps.add(step(table.plan(), "CTE " + table.name())));
         }
         for (Subplan subplan : subplans) {
+            if (!shownSubplans.add(subplan.plan())) {
+                continue;
+            }
             String name = nameOf(subplan.subquery(), subplan.isIndependent());
             steps.add(step(subplan.plan(), name));
             GroupedPlan grouped = subplan.grouped();
@@ -85,12 +92,16 @@ final class Explainer {
     private List<Subplan> details(PlanNode node) {
         List<Subplan> subplans = new ArrayList<>();
         switch (node) {
-            case PlanNode.TableScan scan ->
-                    filter(scan.filter(), names(scan.table(), scan.alias()), subplans);
+            case PlanNode.TableScan scan -> {
+                filter(scan.filter(), names(scan.table(), scan.alias()), subplans);
+                guard(scan.guard(), List.of());
+            }
+            case PlanNode.Materialize shared -> guard(shared.guard(), List.of());
             case PlanNode.IndexScan scan -> {
                 List<String> names = names(scan);
                 line("Index Cond", conditions(scan.access(), names, subplans));
                 filter(scan.filter(), names, subplans);
+                guard(scan.access().guard(), List.of());
             }
             case PlanNode.ViewScan scan -> filter(scan.filter(), names(scan), subplans);
             case PlanNode.Project project ->
@@ -115,6 +126,7 @@ final class Explainer {
                 line("Index Cond", conditions(join.access(), both, subplans));
                 filter(join.filter(), inner, subplans);
                 text(join.residual(), "Join Filter", both, subplans);
+                guard(join.access().guard(), both);
             }
             case PlanNode.BatchedJoin join -> {
                 line("Batch Cond", equalities(join, join.leftKeys(), join.rightKeys()));
@@ -154,6 +166,24 @@ final class Explainer {
             default -> {}
         }
         return subplans;
+    }
+
+    /// Its subqueries are shown with the conditions that they come from.
+    private void guard(@Nullable PartitionGuard guard, List<String> names) {
+        if (guard != null) {
+            list(
+                    "Pruned By",
+                    guard.operands().stream()
+                            .map(operand ->
+                                    ExprText.of(
+                                            operand.expr(),
+                                            names,
+                                            subquery ->
+                                                    subqueryNames.getOrDefault(subquery, "SubPlan"),
+                                            constants))
+                            .distinct()
+                            .toList());
+        }
     }
 
     private void groups(PlanNode.Aggregate aggregate) {
