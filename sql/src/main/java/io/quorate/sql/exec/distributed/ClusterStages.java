@@ -21,8 +21,11 @@ import io.quorate.sql.plan.explain.Meter;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +113,7 @@ public final class ClusterStages implements Stages {
                         context.workspace().quotaBytes())) {
             RowSource rows =
                     giveAll(query, stages, plans, gateway, context, given)
-                            ? collect(query, plans.getLast().shares().size(), context)
+                            ? collect(query, context)
                             : null;
             tasksDone.add(query.effort().tasks());
             attempts.add(query.effort().attempts());
@@ -180,12 +183,14 @@ public final class ClusterStages implements Stages {
     private static void note(
             PlanNode.Staged part, List<Stage> stages, StagedQuery query, Meter meter) {
         meter.staged(part, query.effort());
+        Map<PlanNode, Long> rows = new IdentityHashMap<>();
         for (int i = 0; i < stages.size(); i++) {
             PlanNode origin = stages.get(i).isGateways() ? null : stages.get(i).origin();
             if (origin != null && query.effort().failure() == null) {
-                meter.noteElsewhere(origin, query.rowsOf(i));
+                rows.merge(origin, query.rowsOf(i), Long::sum);
             }
         }
+        rows.forEach(meter::noteElsewhere);
     }
 
     private List<StagedQuery.Plan> plans(List<Stage> stages, int tasks, ExecutionContext context) {
@@ -201,10 +206,12 @@ public final class ClusterStages implements Stages {
                                         stage.tableRows() >= dividedRows ? reader : null))
                         .toList();
         int[] parts = new int[stages.size()];
-        parts[parts.length - 1] = 1;
+        Arrays.fill(parts, 1);
         for (int i = 0; i < parts.length; i++) {
             for (Stage.Source input : stages.get(i).inputs()) {
-                parts[input.stage()] = input.isCopied() ? 1 : shares.get(i).size();
+                for (int stage : input.stages()) {
+                    parts[stage] = input.isCopied() ? 1 : shares.get(i).size();
+                }
             }
         }
         List<StagedQuery.Plan> plans = new ArrayList<>();
@@ -215,7 +222,7 @@ public final class ClusterStages implements Stages {
                             stage.isGateways()
                                     ? null
                                     : StageCodec.write(stage, context.parameters()),
-                            stage.inputs().stream().map(Stage.Source::stage).toList(),
+                            stage.inputs().stream().map(Stage.Source::stages).toList(),
                             shares.get(i),
                             parts[i]));
         }
@@ -235,9 +242,8 @@ public final class ClusterStages implements Stages {
     }
 
     /// All rows; null where they have to be made at the gateway.
-    private @Nullable RowSource collect(
-            StagedQuery query, int outputCount, ExecutionContext context) {
-        @Nullable HeldRows[] collected = new HeldRows[outputCount];
+    private @Nullable RowSource collect(StagedQuery query, ExecutionContext context) {
+        @Nullable HeldRows[] collected = new HeldRows[query.outputCount()];
         boolean isComplete = false;
         try {
             while (!isComplete) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param plan over one part of each input, or over part of a table: its leaves are [PlanNode.Given] with a
 ///     [io.quorate.sql.plan.RowOrigin]; or what the gateway carries out by itself
-/// @param origin the step of the whole plan whose rows it gives; null where these are not yet whole groups
+/// @param origin the step of the whole plan whose rows it gives, or some of them; null where these are not yet whole groups
 /// @param table the rows that are read; null where there are inputs
 /// @param tableRows how many of them are estimated to pass the scan's filter
 /// @param keys over the rows of the plan: rows with equal ones are in the same part of the output
@@ -29,9 +29,9 @@ record Stage(
         boolean isAlone,
         boolean isGateways) {
 
-    /// What an earlier stage left.
+    /// What earlier stages left: one, or one for each input of a UNION ALL.
     ///
-    /// @param stage its number
+    /// @param stages their numbers
     /// @param isCopied whether each task reads all of it, and not only its part
-    record Source(int stage, boolean isCopied) {}
+    record Source(List<Integer> stages, boolean isCopied) {}
 }

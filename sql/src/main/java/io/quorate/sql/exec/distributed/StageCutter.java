@@ -15,6 +15,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts a part of a plan into stages: below each side of a join, and between grouping rows where they are
@@ -31,136 +32,187 @@ final class StageCutter {
         this.copies = copies;
     }
 
-    /// The stages, each behind its inputs; the last one's output is the part's. Null where what regions are
+    /// The stages, each behind its inputs; the part's rows are the outputs that no stage reads. Null where what regions are
     /// to be sent cannot be computed.
     ///
-    /// @param part of scans, joins by hash, groupings, filters and projections
+    /// @param part of scans, joins by hash, groupings, UNION ALL, filters and projections
     /// @param tasks how many a stage has, about
     static @Nullable List<Stage> cut(
             PlanNode part, int tasks, Function<PlanNode.Gather, @Nullable Fragment> fragments) {
         StageCutter cutter = new StageCutter(fragments, tasks);
-        cutter.stage(part, List.of(), List.of());
+        cutter.stages(part, List.of(), List.of());
         return cutter.isPossible ? cutter.stages : null;
     }
 
-    /// What is known of a stage while its plan is made.
-    private static final class Draft {
-        private final List<Stage.Source> inputs = new ArrayList<>();
-        private @Nullable KeyRange table;
-        private double tableRows;
-        private boolean isAlone;
-        private boolean isGateways;
-    }
-
-    /// Adds the stage that ends with a step; answers its number.
-    private int stage(PlanNode node, List<Scalar> keys, List<SqlType> keyTypes) {
-        Draft draft = new Draft();
-        // Only tasks know the values of parameters in keys.
-        draft.isGateways =
-                node instanceof PlanNode.IndexScan
-                        && keys.stream().allMatch(key -> key.expr() instanceof Expr.ColumnRef);
-        return add(draft.isGateways ? node : within(node, draft), node, draft, keys, keyTypes);
-    }
-
-    private int add(
+    /// A stage while its plan is made. A UNION ALL has one for each of its inputs, and the steps above it are repeated in
+    /// each, up to the next shuffle.
+    private record Draft(
             PlanNode plan,
+            List<Stage.Source> inputs,
+            @Nullable KeyRange table,
+            double tableRows,
+            boolean isAlone) {
+        /// One that begins with a part of what earlier stages left.
+        static Draft reading(List<Integer> stages, boolean isAlone) {
+            return new Draft(
+                    earlier(0, false), List.of(new Stage.Source(stages, false)), null, 0, isAlone);
+        }
+
+        Draft with(PlanNode newPlan) {
+            return new Draft(newPlan, inputs, table, tableRows, isAlone);
+        }
+    }
+
+    /// Adds the stages that end with a step; answers their numbers.
+    private List<Integer> stages(PlanNode node, List<Scalar> keys, List<SqlType> keyTypes) {
+        // Only tasks know the values of parameters in keys.
+        if (isIndexed(node)
+                && keys.stream().allMatch(key -> key.expr() instanceof Expr.ColumnRef)) {
+            stages.add(new Stage(node, node, List.of(), null, 0, keys, keyTypes, false, true));
+            return List.of(stages.size() - 1);
+        }
+        return add(within(node), node, keys, keyTypes);
+    }
+
+    /// Whether all its rows come from index scans, which the gateway performs.
+    private static boolean isIndexed(PlanNode node) {
+        return node instanceof PlanNode.IndexScan
+                || (node instanceof PlanNode.SetOperation
+                        && node.inputs().stream().allMatch(StageCutter::isIndexed));
+    }
+
+    private List<Integer> add(
+            List<Draft> drafts,
             @Nullable PlanNode origin,
-            Draft draft,
             List<Scalar> keys,
             List<SqlType> keyTypes) {
-        stages.add(
-                new Stage(
-                        plan,
-                        origin,
-                        draft.inputs,
-                        draft.table,
-                        draft.tableRows,
-                        keys,
-                        keyTypes,
-                        draft.isAlone,
-                        draft.isGateways));
-        return stages.size() - 1;
+        List<Integer> numbers = new ArrayList<>();
+        for (Draft draft : drafts) {
+            numbers.add(stages.size());
+            stages.add(
+                    new Stage(
+                            draft.plan(),
+                            origin,
+                            draft.inputs(),
+                            draft.table(),
+                            draft.tableRows(),
+                            keys,
+                            keyTypes,
+                            draft.isAlone(),
+                            false));
+        }
+        return numbers;
     }
 
-    /// The step as the stage's tasks carry it out.
-    private PlanNode within(PlanNode node, Draft draft) {
+    /// The step as tasks carry it out.
+    private List<Draft> within(PlanNode node) {
+        if (isIndexed(node)) {
+            return List.of(Draft.reading(stages(node, List.of(), List.of()), false));
+        }
         return switch (node) {
-            case PlanNode.Gather gather -> table(gather, draft);
-            case PlanNode.IndexScan scan ->
-                    earlier(stage(scan, List.of(), List.of()), false, draft);
+            case PlanNode.Gather gather -> List.of(table(gather));
             case PlanNode.Filter filter ->
-                    new PlanNode.Filter(
-                            within(filter.input(), draft), filter.condition(), filter.rows());
+                    above(
+                            filter.input(),
+                            input -> new PlanNode.Filter(input, filter.condition(), filter.rows()));
             case PlanNode.Project project ->
-                    new PlanNode.Project(
-                            within(project.input(), draft), project.expressions(), project.rows());
-            case PlanNode.HashJoin join -> join(join, draft);
-            case PlanNode.Aggregate aggregate -> aggregate(aggregate, draft);
+                    above(
+                            project.input(),
+                            input ->
+                                    new PlanNode.Project(
+                                            input, project.expressions(), project.rows()));
+            case PlanNode.SetOperation union ->
+                    union.inputs().stream().flatMap(input -> within(input).stream()).toList();
+            case PlanNode.HashJoin join -> join(join);
+            case PlanNode.Aggregate aggregate -> List.of(aggregate(aggregate));
             default -> throw Check.unreachable("the planner knows what can be done in stages");
         };
     }
 
-    private PlanNode join(PlanNode.HashJoin join, Draft draft) {
-        PlanNode left;
-        PlanNode right;
-        if (isRightCopied(join)) {
-            left = within(join.left(), draft);
-            right = earlier(stage(join.right(), List.of(), List.of()), true, draft);
-        } else {
-            left = earlier(stage(join.left(), join.leftKeys(), join.keyTypes()), false, draft);
-            right = earlier(stage(join.right(), join.rightKeys(), join.keyTypes()), false, draft);
+    private List<Draft> above(PlanNode input, UnaryOperator<PlanNode> step) {
+        return within(input).stream().map(draft -> draft.with(step.apply(draft.plan()))).toList();
+    }
+
+    private List<Draft> join(PlanNode.HashJoin join) {
+        if (!isRightCopied(join)) {
+            Draft left =
+                    Draft.reading(stages(join.left(), join.leftKeys(), join.keyTypes()), false);
+            List<Integer> right = stages(join.right(), join.rightKeys(), join.keyTypes());
+            return List.of(joined(join, left, new Stage.Source(right, false)));
         }
-        return new PlanNode.HashJoin(
-                join.kind(),
-                left,
-                right,
-                join.leftKeys(),
-                join.rightKeys(),
-                join.keyTypes(),
-                join.residual(),
-                join.leftWidth(),
-                join.rightWidth(),
-                join.rows());
+        List<Draft> lefts = within(join.left());
+        Stage.Source right = new Stage.Source(stages(join.right(), List.of(), List.of()), true);
+        return lefts.stream().map(left -> joined(join, left, right)).toList();
+    }
+
+    private static Draft joined(PlanNode.HashJoin join, Draft left, Stage.Source right) {
+        List<Stage.Source> inputs = new ArrayList<>(left.inputs());
+        inputs.add(right);
+        PlanNode plan =
+                new PlanNode.HashJoin(
+                        join.kind(),
+                        left.plan(),
+                        earlier(inputs.size() - 1, right.isCopied()),
+                        join.leftKeys(),
+                        join.rightKeys(),
+                        join.keyTypes(),
+                        join.residual(),
+                        join.leftWidth(),
+                        join.rightWidth(),
+                        join.rows());
+        return new Draft(plan, inputs, left.table(), left.tableRows(), left.isAlone());
     }
 
     /// Whether fewer rows travel so. Right rows without a match must be seen by one task only.
     private boolean isRightCopied(PlanNode.HashJoin join) {
         double right = join.right().rows();
         return switch (join.kind()) {
-            case INNER, LEFT, SEMI, ANTI -> copies * right < join.left().rows() + right;
+            case INNER, LEFT, SEMI, ANTI ->
+                    Math.max(copies, branches(join.left())) * right < join.left().rows() + right;
             case RIGHT, FULL -> false;
         };
     }
 
-    private PlanNode table(PlanNode.Gather gather, Draft draft) {
+    /// About how many drafts the step has. Each has a task at least.
+    private static int branches(PlanNode node) {
+        return switch (node) {
+            case PlanNode.SetOperation union -> branches(union.left()) + branches(union.right());
+            case PlanNode.Filter _, PlanNode.Project _, PlanNode.HashJoin _ ->
+                    branches(node.inputs().getFirst());
+            default -> 1;
+        };
+    }
+
+    private Draft table(PlanNode.Gather gather) {
         TableDescriptor table = gather.scan().table().table();
-        draft.table = Keys.ofIndex(table, table.primary());
-        draft.tableRows = gather.rows();
         Fragment fragment = fragments.apply(gather);
         if (fragment == null) {
             isPossible = false;
             fragment = gather.fragment();
         }
-        return new PlanNode.Given(
-                new RowOrigin.Table(fragment, gather.positions(), table.columns().size()),
-                gather.rows());
+        PlanNode plan =
+                new PlanNode.Given(
+                        new RowOrigin.Table(fragment, gather.positions(), table.columns().size()),
+                        gather.rows());
+        return new Draft(
+                plan, List.of(), Keys.ofIndex(table, table.primary()), gather.rows(), false);
     }
 
-    private static PlanNode earlier(int stage, boolean isCopied, Draft draft) {
-        draft.inputs.add(new Stage.Source(stage, isCopied));
-        return new PlanNode.Given(new RowOrigin.Earlier(draft.inputs.size() - 1, isCopied), 1);
+    private static PlanNode earlier(int input, boolean isCopied) {
+        return new PlanNode.Given(new RowOrigin.Earlier(input, isCopied), 1);
     }
 
-    private PlanNode aggregate(PlanNode.Aggregate aggregate, Draft draft) {
+    private Draft aggregate(PlanNode.Aggregate aggregate) {
         List<SqlType> keyTypes =
                 aggregate.groups().stream().map(group -> group.expr().type()).toList();
-        draft.isAlone = keyTypes.isEmpty();
         boolean isDivisible =
                 aggregate.calls().stream().allMatch(call -> PartialCalls.isDivisible(call.call()));
         if (!isDivisible) {
-            int input = stage(aggregate.input(), aggregate.groups(), keyTypes);
-            return with(
-                    aggregate, earlier(input, false, draft), aggregate.groups(), aggregate.calls());
+            Draft rows =
+                    Draft.reading(
+                            stages(aggregate.input(), aggregate.groups(), keyTypes),
+                            keyTypes.isEmpty());
+            return rows.with(with(aggregate, rows.plan(), aggregate.groups(), aggregate.calls()));
         }
         List<Scalar> keys = new ArrayList<>();
         for (SqlType type : keyTypes) {
@@ -184,11 +236,12 @@ final class StageCutter {
                             List.of(),
                             null));
         }
-        Draft below = new Draft();
-        PlanNode partial =
-                with(aggregate, within(aggregate.input(), below), aggregate.groups(), first);
-        int input = add(partial, null, below, keys, keyTypes);
-        return with(aggregate, earlier(input, false, draft), keys, last);
+        List<Draft> partial =
+                above(
+                        aggregate.input(),
+                        input -> with(aggregate, input, aggregate.groups(), first));
+        Draft states = Draft.reading(add(partial, null, keys, keyTypes), keyTypes.isEmpty());
+        return states.with(with(aggregate, states.plan(), keys, last));
     }
 
     private static PlanNode with(

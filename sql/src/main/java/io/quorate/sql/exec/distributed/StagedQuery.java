@@ -12,14 +12,17 @@ import io.quorate.sql.exec.distributed.StageRequest.Assignment;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The gateway's side of one query: which output is where, and who makes those that are missing.
@@ -46,6 +49,9 @@ final class StagedQuery implements AutoCloseable {
     private final long memoryBytes;
     private final List<List<Task>> tasks = new ArrayList<>();
 
+    /// Those whose outputs no stage reads.
+    private final List<Task> last;
+
     /// Completed once nothing is wanted any more: with the reason, or an empty text at the end.
     private final Promise<String> over = new Promise<>();
 
@@ -69,7 +75,7 @@ final class StagedQuery implements AutoCloseable {
         private final int number;
         private final @Nullable ByteSlice work;
         private final Share share;
-        private final List<Integer> inputs;
+        private final List<List<Integer>> inputs;
         private final int parts;
         private final ReentrantLock lock = new ReentrantLock();
 
@@ -100,10 +106,11 @@ final class StagedQuery implements AutoCloseable {
     /// How a stage is divided.
     ///
     /// @param work as [StageCodec] writes it; null where the gateway [gives][#give] the output
-    /// @param inputs the numbers of other stages
+    /// @param inputs for each input, the numbers of the stages that make it
     /// @param shares one for each task
     /// @param parts of each task's output
-    record Plan(@Nullable ByteSlice work, List<Integer> inputs, List<Share> shares, int parts) {}
+    record Plan(
+            @Nullable ByteSlice work, List<List<Integer>> inputs, List<Share> shares, int parts) {}
 
     /// What a task reads of a table, and who has it, as far as known.
     record Share(List<KeyRange> ranges, @Nullable NodeId home) {
@@ -126,7 +133,19 @@ final class StagedQuery implements AutoCloseable {
             }
             tasks.add(ofStage);
         }
+        Set<Integer> unread = new TreeSet<>(IntStream.range(0, plans.size()).boxed().toList());
+        plans.forEach(plan -> plan.inputs().forEach(input -> input.forEach(unread::remove)));
+        last = tasksOf(unread);
         env.tasks().start("keeping stages", this::keep);
+    }
+
+    private List<Task> tasksOf(Collection<Integer> stages) {
+        return stages.stream().flatMap(stage -> tasks.get(stage).stream()).toList();
+    }
+
+    /// How many outputs [#start] answers with.
+    int outputCount() {
+        return last.size();
     }
 
     /// Says to the nodes that what they have is wanted, and at the end that it is not.
@@ -167,7 +186,7 @@ final class StagedQuery implements AutoCloseable {
         return number;
     }
 
-    /// Begins to make what the last stage gives. The answer comes with all of the outputs, or without any
+    /// Begins to make what the last stages give. The answer comes with all of the outputs, or without any
     /// once the query is over.
     Promise<List<Output>> start() {
         Promise<List<Output>> made = new Promise<>();
@@ -176,7 +195,7 @@ final class StagedQuery implements AutoCloseable {
                         "stages",
                         () -> {
                             try {
-                                List<Output> outputs = make(tasks.getLast());
+                                List<Output> outputs = make(last);
                                 made.complete(outputs == null ? List.of() : outputs);
                             } catch (RuntimeException | Error failure) {
                                 crash(InternalErrors.trace(failure));
@@ -259,7 +278,7 @@ final class StagedQuery implements AutoCloseable {
                 if (there != null) {
                     return there;
                 }
-                List<List<Task>> stages = task.inputs.stream().map(tasks::get).toList();
+                List<List<Task>> stages = task.inputs.stream().map(this::tasksOf).toList();
                 List<Output> outputs = make(stages.stream().flatMap(List::stream).toList());
                 if (outputs == null) {
                     return null;

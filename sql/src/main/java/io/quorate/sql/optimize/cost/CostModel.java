@@ -43,6 +43,9 @@ public final class CostModel {
     /// million rows.
     public static final Cost STAGES_START = Cost.ofCpu(1_500_000);
 
+    /// What the tasks for one more input of a UNION ALL cost.
+    private static final Cost BRANCH_START = Cost.ofCpu(25_000);
+
     /// Plans are cached, so they assume the smallest cluster that survives a failure.
     private static final double NODES = 3;
 
@@ -166,6 +169,11 @@ public final class CostModel {
             Cost atGateway, double probeRows, double buildRows, boolean broadcasts) {
         double shuffled = probeRows + buildRows;
         return inTasks(atGateway, broadcasts ? Math.min(shuffled, TASKS * buildRows) : shuffled);
+    }
+
+    /// A UNION ALL of two inputs, whose rows stay in their tasks.
+    public static Cost stagedAppend() {
+        return BRANCH_START;
     }
 
     /// Each task groups its own rows first.

@@ -17,8 +17,11 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which parts of a plan can run in stages: hash joins of tables, and what stands over them.
+/// Decides which parts of a plan can run in stages: hash joins of tables and of their UNION ALLs, and what stands over them.
 public final class Distribution {
+    /// Each table or partition is read by tasks of its own, which the gateway follows with a thread each.
+    private static final int SCANS_MAX = 256;
+
     private final RegionPushdown pushdown;
     private final StageChoice choice;
 
@@ -40,7 +43,15 @@ public final class Distribution {
     /// The step in stages, unless it has to run at the gateway.
     public PlanNode staged(PlanNode node) {
         PlanNode part = node instanceof PlanNode.Staged ? null : part(node);
-        return part == null ? node : new PlanNode.Staged(part, node.rows());
+        return part == null || scans(part) > SCANS_MAX
+                ? node
+                : new PlanNode.Staged(part, node.rows());
+    }
+
+    private static int scans(PlanNode node) {
+        return node instanceof PlanNode.Gather
+                ? 1
+                : node.inputs().stream().mapToInt(Distribution::scans).sum();
     }
 
     /// The step for somebody who may stop after a few rows: stages would make all of them first. Groups are
@@ -98,8 +109,9 @@ public final class Distribution {
             }
             case PlanNode.HashJoin join -> join(join);
 
-            case PlanNode.FinalAggregate grouped when grouped.parts().size() == 1 ->
-                    groupedTable(grouped);
+            case PlanNode.SetOperation union when union.isAppend() -> append(union);
+            case PlanNode.FinalAggregate grouped ->
+                    grouped.parts().size() == 1 ? groupedTable(grouped) : part(grouped.aggregate());
 
             case PlanNode.Aggregate aggregate -> {
                 PlanNode input = part(aggregate.input());
@@ -118,6 +130,12 @@ public final class Distribution {
             }
             default -> null;
         };
+    }
+
+    private @Nullable PlanNode append(PlanNode.SetOperation union) {
+        PlanNode left = part(union.left());
+        PlanNode right = left == null ? null : part(union.right());
+        return left == null || right == null ? null : union.withInputs(left, right);
     }
 
     private @Nullable PlanNode join(PlanNode.HashJoin join) {

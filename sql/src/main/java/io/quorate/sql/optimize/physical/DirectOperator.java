@@ -48,9 +48,20 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
         double rows = inputs().stream().mapToDouble(Metadata::rows).sum();
         double read = isPipelined() ? rows * required.fraction() : rows;
         return switch (operator) {
-            case Rel.SetOperation _ -> CostModel.hashing(read);
+            case Rel.SetOperation _ when !isAppend() -> CostModel.hashing(read);
             default -> CostModel.pipelined(Metadata.rows(node) * required.fraction());
         };
+    }
+
+    private boolean isAppend() {
+        return operator instanceof Rel.SetOperation union
+                && union.kind() == Rel.SetKind.UNION
+                && union.all();
+    }
+
+    @Override
+    public @Nullable Cost stagedCost() {
+        return isAppend() ? CostModel.stagedAppend() : null;
     }
 
     @Override

@@ -101,7 +101,11 @@ class StagedQueryTest {
     }
 
     private static Plan plan(List<Integer> inputs, @Nullable NodeId home) {
-        return new Plan(ByteSlice.EMPTY, inputs, List.of(new Share(List.of(), home)), 1);
+        return new Plan(
+                ByteSlice.EMPTY,
+                inputs.stream().map(List::of).toList(),
+                List.of(new Share(List.of(), home)),
+                1);
     }
 
     /// What the nodes do.

@@ -33,6 +33,8 @@ final class StagesTables {
                             + " LEFT JOIN kind k ON k.id = i.kind GROUP BY k.name",
                     "SELECT i.name, s.total FROM item i JOIN (SELECT item, sum(amount) AS total FROM sale"
                             + " WHERE amount % 3 = 0 GROUP BY item) s ON s.item = i.id",
+                    "SELECT i.kind, sum(s.amount) FROM (SELECT item, amount FROM sale UNION ALL SELECT kind, id FROM item) s"
+                            + " JOIN item i ON i.id = s.item GROUP BY i.kind",
                     "SELECT count(DISTINCT i.kind), sum(a.amount) FROM sale a JOIN sale b ON a.amount = b.id"
                             + " JOIN item i ON i.id = b.item");
 
