@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,12 @@ final class MemoryStore implements TransactionManager {
     private volatile NavigableMap<ByteSlice, ByteSlice> committed = new TreeMap<>();
     private long clock = 1000;
     private long copiedBytes;
+    private final ThreadLocal<LongAdder> reads = ThreadLocal.withInitial(LongAdder::new);
+
+    /// How many keys and ranges this thread has asked for, with or without rows.
+    long reads() {
+        return reads.get().sum();
+    }
 
     /// What this thread has allocated, without the copies of the whole map that commits make here.
     synchronized long allocatedOutsideBytes() {
@@ -187,6 +194,7 @@ final class MemoryStore implements TransactionManager {
 
         @Override
         public @Nullable ByteSlice get(ByteSlice key) {
+            reads.get().increment();
             Optional<ByteSlice> own = shown().get(key);
             return own == null ? committed.get(key) : own.orElse(null);
         }
@@ -205,6 +213,7 @@ final class MemoryStore implements TransactionManager {
 
         @Override
         public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
+            reads.get().increment();
             NavigableMap<ByteSlice, ByteSlice> part = seen(range);
             Iterator<Map.Entry<ByteSlice, ByteSlice>> entries =
                     (reverse ? part.descendingMap() : part).entrySet().iterator();

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Rel.SetKind;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
+import io.quorate.sql.exec.runtime.JoinKeys;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.HeapSize;
@@ -59,6 +60,30 @@ public final class SetOperationOperator implements Operator {
         this.right = frame.operator(node.right());
         this.types = GroupKey.types(node.types());
         this.frame = frame;
+    }
+
+    @Override
+    public void restrict(int slot, JoinKeys keys) {
+        if (node.isAppend()) {
+            left.restrict(slot, keys);
+            right.restrict(slot, keys);
+        }
+    }
+
+    @Override
+    public void expect(int rows) {
+        if (node.isAppend()) {
+            left.expect(rows);
+            right.expect(rows);
+        }
+    }
+
+    @Override
+    public void reuseRows() {
+        if (node.isAppend()) {
+            left.reuseRows();
+            right.reuseRows();
+        }
     }
 
     @Override
@@ -141,7 +166,7 @@ public final class SetOperationOperator implements Operator {
     }
 
     private boolean isWanted(@Nullable Object[] row) {
-        if (node.kind() == SetKind.UNION && node.all()) {
+        if (node.isAppend()) {
             return true;
         }
         GroupKey key = new GroupKey(types, row);

@@ -290,7 +290,7 @@ public final class RegionPushdown {
     }
 
     /// A limit that is pushed down is evaluated a second time.
-    private static boolean isVolatile(Scalar limit, @Nullable Scalar offset) {
+    static boolean isVolatile(Scalar limit, @Nullable Scalar offset) {
         return Exprs.isVolatile(limit.expr()) || offset != null && Exprs.isVolatile(offset.expr());
     }
 

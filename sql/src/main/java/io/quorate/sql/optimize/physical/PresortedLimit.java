@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.physical;
 
 import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.distribute.BranchLimits;
 import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.distribute.RegionPushdown;
 import io.quorate.sql.optimize.metadata.Metadata;
@@ -24,7 +25,12 @@ record PresortedLimit(Sort node, SortSpec spec) implements PhysicalOperator {
         return new PlanNode.Limit(
                 limit == null
                         ? input
-                        : RegionPushdown.limit(Distribution.rowByRow(input), limit, offset, rows),
+                        : RegionPushdown.limit(
+                                new BranchLimits(builder.pushdown(), limit, offset, rows)
+                                        .ordered(Distribution.rowByRow(input)),
+                                limit,
+                                offset,
+                                rows),
                 limit,
                 offset,
                 rows);

@@ -1,12 +1,13 @@
 package io.quorate.sql.optimize.physical;
 
-import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.BranchLimits;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.rel.SortSpec;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Sort;
@@ -38,17 +39,16 @@ record SortRows(Sort node, SortSpec spec, boolean topN) implements PhysicalOpera
         List<SortKey> keys = input.mapKeys(spec.keys());
         PlanNode below = builder.asIs(input);
         double rows = Metadata.rows(node);
-        Expr limit = spec.limit();
+        if (!topN || spec.limit() == null) {
+            PlanNode sort = new PlanNode.Sort(below, keys, below.rows());
+            return new PlanOutput(
+                    PresortedLimit.limited(sort, spec, rows, builder), input.columns());
+        }
+        Scalar limit = builder.compile(spec.limit());
+        Scalar offset = builder.compileOptional(spec.offset());
+        PlanNode ranked =
+                new BranchLimits(builder.pushdown(), limit, offset, rows).unordered(below, keys);
         return new PlanOutput(
-                topN && limit != null
-                        ? new PlanNode.TopRows(
-                                below,
-                                keys,
-                                builder.compile(limit),
-                                builder.compileOptional(spec.offset()),
-                                rows)
-                        : PresortedLimit.limited(
-                                new PlanNode.Sort(below, keys, below.rows()), spec, rows, builder),
-                input.columns());
+                new PlanNode.TopRows(ranked, keys, limit, offset, rows), input.columns());
     }
 }
