@@ -12,6 +12,7 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.BackupService;
 import io.quorate.sql.backup.RestoreState.Phase;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
@@ -123,6 +124,12 @@ final class Restores {
                             .anyMatch(each ->
                                     each instanceof DomainType domain && domain.domain() != 0)) {
                 throw DomainType.clusterTooOld();
+            }
+            if (env.clusterVersion() < AvailableExtension.TYPES_CLUSTER_VERSION
+                    && restored.databases().stream()
+                            .anyMatch(each ->
+                                    each.extension(AvailableExtension.CITEXT.sqlName()) != null)) {
+                throw AvailableExtension.clusterTooOld();
             }
             if (env.clusterVersion() < IndexDescriptor.NULLS_CLUSTER_VERSION
                     && restored.tables().stream()

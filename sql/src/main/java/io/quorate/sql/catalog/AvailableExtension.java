@@ -1,6 +1,9 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -30,12 +33,43 @@ public enum AvailableExtension {
             "1.3",
             "cryptographic functions",
             Set.of("gen_random_uuid", "gen_random_bytes", "gen_salt", "crypt", "digest", "hmac")),
+    CITEXT(
+            "citext",
+            "1.6",
+            "data type for case-insensitive character strings",
+            Set.of(
+                    "citext_eq",
+                    "citext_ne",
+                    "citext_lt",
+                    "citext_le",
+                    "citext_gt",
+                    "citext_ge",
+                    "citext_smaller",
+                    "citext_larger")),
     /// Its view and function work without it; monitoring tools look for it all the same.
     PG_STAT_STATEMENTS(
             "pg_stat_statements",
             "1.10",
             "track planning and execution statistics of all SQL statements executed",
             Set.of());
+
+    /// Older nodes know no type of an extension.
+    public static final int TYPES_CLUSTER_VERSION = 3;
+
+    /// The built-in functions that `citext` overloads.
+    private static final Set<String> CITEXT_OVERLOADS =
+            Set.of(
+                    "max",
+                    "min",
+                    "regexp_match",
+                    "regexp_matches",
+                    "regexp_replace",
+                    "regexp_split_to_array",
+                    "regexp_split_to_table",
+                    "replace",
+                    "split_part",
+                    "strpos",
+                    "translate");
 
     private final String sqlName;
     private final String version;
@@ -61,6 +95,35 @@ public enum AvailableExtension {
 
     public String comment() {
         return comment;
+    }
+
+    public static QuorateException clusterTooOld() {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "extension \"citext\" needs cluster version " + TYPES_CLUSTER_VERSION)
+                .withHint("Upgrade all nodes first.");
+    }
+
+    /// The type `citext`; null unless the extension is installed.
+    public static TypeDescriptor.@Nullable ExtensionType citextIn(Schema schema) {
+        DatabaseDescriptor.Extension extension = schema.database().extension(CITEXT.sqlName);
+        return extension == null
+                ? null
+                : new TypeDescriptor.ExtensionType(
+                        SqlType.CITEXT, schemaOf(extension, schema), extension);
+    }
+
+    /// Whether the name is one that `citext` overloads, in a schema other than `pg_catalog`.
+    public static boolean isCitextOverload(List<String> name) {
+        return name.size() == 2
+                && CITEXT_OVERLOADS.contains(name.getLast())
+                && !name.getFirst().equals(Schema.PG_CATALOG);
+    }
+
+    /// Whether the type `citext` and its operators are in that schema.
+    public static boolean hasCitext(String namespace, Schema schema) {
+        TypeDescriptor citext = citextIn(schema);
+        return citext != null && citext.schema().equals(namespace);
     }
 
     public static @Nullable AvailableExtension named(String name) {
@@ -101,7 +164,9 @@ public enum AvailableExtension {
 
     /// False if the text certainly calls no function of an extension.
     public static boolean mayBeCalledIn(String sql) {
-        return sql.contains("uuid") || PGCRYPTO.functions.stream().anyMatch(sql::contains);
+        return sql.contains("uuid")
+                || sql.contains("citext_")
+                || PGCRYPTO.functions.stream().anyMatch(sql::contains);
     }
 
     /// The name of the schema that an extension is installed in.

@@ -92,7 +92,7 @@ public final class RoutineTypes {
 
     /// As `format_type` writes it: qualified unless the search path finds it.
     public static String format(long oid, Schema schema, List<String> searchPath) {
-        SqlType builtIn = oid == TRIGGER.oid() ? TRIGGER : Types.byOid((int) oid);
+        SqlType builtIn = oid == TRIGGER.oid() ? TRIGGER : Types.builtIn((int) oid);
         if (builtIn != null) {
             return builtIn.format().replace("bpchar", "character");
         }

@@ -299,15 +299,31 @@ public final class Schema {
         return database != null && database.hasInitialPublic();
     }
 
-    /// The user's type of that name.
+    /// The user's or extension's type of that name.
     public @Nullable TypeDescriptor findType(
             @Nullable String schema, String name, List<String> searchPath) {
-        return findNamed(Kind.TYPE, TypeDescriptor.class, schema, name, searchPath);
+        TypeDescriptor citext =
+                name.equals(SqlType.CITEXT.name()) ? AvailableExtension.citextIn(this) : null;
+        if (citext != null && schema == null && citext.schema().equals(PG_CATALOG)) {
+            return citext;
+        }
+        for (String candidate : candidates(schema, searchPath)) {
+            TypeDescriptor found =
+                    citext != null && citext.schema().equals(candidate)
+                            ? citext
+                            : having(Entry.key(Kind.TYPE, candidate, name), TypeDescriptor.class);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
     }
 
-    /// The user's type of that oid.
+    /// The user's or extension's type of that oid.
     public @Nullable TypeDescriptor type(long oid) {
-        return byOid(objects.types(), oid);
+        return oid == SqlType.CITEXT.oid()
+                ? AvailableExtension.citextIn(this)
+                : byOid(objects.types(), oid);
     }
 
     /// As [#type], or the row type of a table.
@@ -327,6 +343,9 @@ public final class Schema {
 
     /// The user's type or row type whose arrays have that oid.
     public @Nullable TypeDescriptor typeOfElements(long arrayOid) {
+        if (arrayOid == SqlType.CITEXT.arrayOid()) {
+            return AvailableExtension.citextIn(this);
+        }
         TableDescriptor table = table(arrayOid - TableDescriptor.ARRAY_OID_OFFSET);
         if (table != null) {
             return table.rowType();
@@ -347,7 +366,7 @@ public final class Schema {
 
     /// What values of the type of that oid are, built in or a user's.
     public @Nullable SqlType typeByOid(int oid) {
-        SqlType builtIn = Types.byOid(oid);
+        SqlType builtIn = Types.builtIn(oid);
         if (builtIn != null) {
             return builtIn;
         }

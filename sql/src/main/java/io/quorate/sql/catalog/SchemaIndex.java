@@ -132,7 +132,7 @@ public record SchemaIndex(
                 case TypeDescriptor.CompositeType composite -> oids.add(composite.relationOid());
                 case TypeDescriptor.DomainType domain ->
                         domain.checks().forEach(check -> oids.add(check.oid()));
-                case TypeDescriptor.EnumType _ -> {}
+                case TypeDescriptor.EnumType _, TypeDescriptor.ExtensionType _ -> {}
             }
         }
         return oids;

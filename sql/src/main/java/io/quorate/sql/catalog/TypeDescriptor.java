@@ -181,4 +181,35 @@ public sealed interface TypeDescriptor {
             return RecordCopy.of(this).set(DomainType::checks).to(newChecks).build();
         }
     }
+
+    /// The type that an installed extension provides. It is not stored: [Schema] derives it from the extension.
+    record ExtensionType(SqlType type, String schema, DatabaseDescriptor.Extension extension)
+            implements TypeDescriptor {
+        @Override
+        public long oid() {
+            return type.oid();
+        }
+
+        @Override
+        public long arrayOid() {
+            return type.arrayOid();
+        }
+
+        @Override
+        public String name() {
+            return type.name();
+        }
+
+        @Override
+        public TypeDescriptor withName(String newSchema, String newName) {
+            throw unchangeable();
+        }
+
+        public QuorateException unchangeable() {
+            return new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "type %s belongs to extension %s and cannot be changed"
+                            .formatted(name(), extension.name()));
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Derived;
@@ -119,13 +120,24 @@ final class Drops {
     }
 
     private boolean findType(QualifiedName name) {
-        TypeDescriptor type = UserTypes.find(name, changes.known(), session);
+        TypeDescriptor type =
+                changes.known()
+                        .findType(ObjectNames.schemaOf(name), name.last(), session.searchPath());
         if (type == null) {
             return false;
         }
         if (statement.kind() == ObjectKind.DOMAIN && !(type instanceof TypeDescriptor.DomainType)) {
             throw new QuorateException(
                     ErrorCode.WRONG_OBJECT_TYPE, "\"" + name.last() + "\" is not a domain");
+        }
+        if (type instanceof TypeDescriptor.ExtensionType provided) {
+            String extension = "extension " + provided.extension().name();
+            throw new QuorateException(
+                            ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                            "cannot drop type %s because %s requires it"
+                                    .formatted(
+                                            session.shown(type.schema(), type.name()), extension))
+                    .withHint("You can drop " + extension + " instead.");
         }
         types.put(type.oid(), type);
         return true;
@@ -340,6 +352,10 @@ final class Drops {
                 .values()
                 .forEach(sequence -> dependents.addUsers(sequence.oid(), 0, described(sequence)));
         extensions.forEach(each -> dependents.addUsers(each.oid(), 0, "extension " + each.name()));
+        TypeDescriptor.ExtensionType citext = AvailableExtension.citextIn(schema);
+        if (citext != null && extensions.contains(citext.extension())) {
+            addUses(citext, schema);
+        }
         dependents.judge(what(), statement.cascade());
         tables.values().forEach(table -> session.refusePending(table, "DROP TABLE"));
         List<TableDescriptor> referring = new ArrayList<>(dependents.tables());

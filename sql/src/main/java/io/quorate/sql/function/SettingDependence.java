@@ -33,7 +33,8 @@ public final class SettingDependence {
             case ARRAY, RANGE, MULTIRANGE, RECORD, PSEUDO -> false;
             case OID -> type.sameTypeAs(SqlType.OID) || type.sameTypeAs(SqlType.XID);
             case BOOL, INT2, INT4, INT8, UNSIGNED8, FLOAT4, FLOAT8, NUMERIC, TIME, TIMETZ -> true;
-            case TEXT, VARCHAR, BPCHAR, CHAR, NAME, UNKNOWN, BYTEA, BIT, VARBIT, UUID -> true;
+            case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN, BYTEA, BIT, VARBIT, UUID ->
+                    true;
             case JSON, JSONB, JSONPATH, VECTOR, CUSTOM, VOID -> true;
         };
     }

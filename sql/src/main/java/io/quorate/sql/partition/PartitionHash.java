@@ -3,6 +3,7 @@ package io.quorate.sql.partition;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
@@ -46,6 +47,7 @@ public final class PartitionHash {
                     TypeKind.VARCHAR,
                     TypeKind.NAME,
                     TypeKind.BPCHAR,
+                    TypeKind.CITEXT,
                     TypeKind.BYTEA,
                     TypeKind.UUID);
 
@@ -82,6 +84,8 @@ public final class PartitionHash {
                                     buffer(Long.BYTES)
                                             .putLong(Double.doubleToLongBits(number.doubleValue()))
                                             .array());
+            case String text when kind == TypeKind.CITEXT ->
+                    of(TypeKind.TEXT, StringTypes.foldCase(text));
             case String text ->
                     ofBytes(
                             (kind == TypeKind.BPCHAR ? withoutPadding(text) : text)

@@ -14,6 +14,7 @@ import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
@@ -93,6 +94,9 @@ public final class BoundSqlWriter {
                     Trees.mapChildren(
                             withoutExtensionSchema(call),
                             part -> isKeyword(call, part) ? part : visit(part));
+            // The schema of an extension's operator may be renamed.
+            case OperatorName name when !name.schema().equals(List.of(Schema.PG_CATALOG)) ->
+                    new OperatorName(List.of(), name.symbol(), name.position());
             case Query.SelectItem item -> item(item);
             case TableReference reference when relation != null -> relation(reference, relation);
             case FunctionTable table ->
@@ -115,6 +119,7 @@ public final class BoundSqlWriter {
     /// That schema may be renamed.
     private static Expression.FunctionCall withoutExtensionSchema(Expression.FunctionCall call) {
         return AvailableExtension.neededBy(call.name().parts()) == null
+                        && !AvailableExtension.isCitextOverload(call.name().parts())
                 ? call
                 : renamed(call, new QualifiedName(List.of(call.name().last()), 0));
     }

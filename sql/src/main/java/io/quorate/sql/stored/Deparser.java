@@ -104,7 +104,7 @@ public final class Deparser {
 
     /// A type by a name that the search path resolves to it.
     public static TypeName typeName(SqlType type, Schema schema, List<String> searchPath) {
-        if (Types.byOid(type.oid()) != null) {
+        if (Types.builtIn(type.oid()) != null) {
             // Without quotes, bit means bit(1).
             return Parser.parseType(type.format().replaceFirst("^bit(?=$|\\[)", "\"bit\""));
         }
@@ -124,7 +124,7 @@ public final class Deparser {
                     name(
                             type.schema(),
                             type.name(),
-                            schema.findType(null, type.name(), searchPath) == type
+                            type.equals(schema.findType(null, type.name(), searchPath))
                                     && TypeNames.resolve(type.name(), List.of()) == null);
         } else if (table != null) {
             name =

@@ -28,7 +28,7 @@ public record DeclaredSize(
                                     (long) Typmods.numericPrecision(typmod),
                                     10,
                                     (long) Typmods.numericScale(typmod));
-            case TEXT, VARCHAR, BPCHAR ->
+            case TEXT, VARCHAR, BPCHAR, CITEXT ->
                     typmod < 0
                             ? string(null, OCTETS_MAX)
                             : string(

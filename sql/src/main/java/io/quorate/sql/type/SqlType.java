@@ -94,6 +94,11 @@ public record SqlType(
             base(1042, "bpchar", TypeKind.BPCHAR, TypeCategory.STRING, -1, 1014);
     public static final SqlType VARCHAR =
             base(1043, "varchar", TypeKind.VARCHAR, TypeCategory.STRING, -1, 1015);
+
+    /// Of the extension `citext`. PostgreSQL has no fixed oids for it; these are stored in descriptors.
+    public static final SqlType CITEXT =
+            base(13_700, "citext", TypeKind.CITEXT, TypeCategory.STRING, -1, 13_701);
+
     public static final SqlType DATE =
             base(1082, "date", TypeKind.DATE, TypeCategory.DATE_TIME, 4, 1182);
     public static final SqlType TIME =

@@ -1,6 +1,7 @@
 package io.quorate.sql.type;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /// The rules in which the string types differ. Lengths are counted in characters (code points).
 public final class StringTypes {
@@ -87,6 +88,29 @@ public final class StringTypes {
     /// As [#compare], without trailing spaces.
     public static int compareBpchar(String left, String right) {
         return compare(left, unpaddedLength(left), right, unpaddedLength(right));
+    }
+
+    /// As [#compare] of both in [#foldCase].
+    public static int compareIgnoringCase(String left, String right) {
+        int i = 0;
+        int j = 0;
+        while (i < left.length() && j < right.length()) {
+            int a = left.codePointAt(i);
+            int b = right.codePointAt(j);
+            int order = a == b ? 0 : Character.toLowerCase(a) - Character.toLowerCase(b);
+            if (order != 0) {
+                return order;
+            }
+            i += Character.charCount(a);
+            j += Character.charCount(b);
+        }
+        return Boolean.compare(i < left.length(), j < right.length());
+    }
+
+    /// Each character in lower case by itself. `toLowerCase` has two exceptions to that: a final `Σ`, and `İ`, which
+    /// becomes two. Keys of `citext` are stored in this form.
+    public static String foldCase(String text) {
+        return text.replace('Σ', 'σ').replace('İ', 'i').toLowerCase(Locale.ROOT);
     }
 
     private static int compare(String left, int leftLength, String right, int rightLength) {

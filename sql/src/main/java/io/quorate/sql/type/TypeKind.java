@@ -17,6 +17,8 @@ public enum TypeKind {
     TEXT,
     VARCHAR,
     BPCHAR,
+    /// Text that keeps its spelling and compares in lower case.
+    CITEXT,
     /// The one-byte type `"char"` of the catalogs.
     CHAR,
     NAME,
@@ -62,7 +64,7 @@ public enum TypeKind {
     /// The kinds whose values are Java strings.
     public boolean isString() {
         return switch (this) {
-            case TEXT, VARCHAR, BPCHAR, CHAR, NAME, UNKNOWN -> true;
+            case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN -> true;
             case BOOL, INT2, INT4, INT8, OID, FLOAT4, FLOAT8, NUMERIC, BYTEA, DATE, TIME -> false;
             case TIMETZ, BIT, VARBIT, UNSIGNED8, MONEY -> false;
             case TIMESTAMP, TIMESTAMPTZ, INTERVAL, UUID, ENUM, JSON, JSONB, JSONPATH -> false;

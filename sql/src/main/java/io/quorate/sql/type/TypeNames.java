@@ -144,7 +144,7 @@ public final class TypeNames {
                                 : "(" + Typmods.intervalPrecision(typmod) + ")");
             }
             case PSEUDO -> type.oid() == SqlType.ANY.oid() ? "\"any\"" : type.name();
-            case OID, UNSIGNED8, MONEY -> type.name();
+            case OID, UNSIGNED8, MONEY, CITEXT -> type.name();
             case TEXT, NAME, UNKNOWN, BYTEA, DATE, UUID, JSON, JSONB, JSONPATH -> type.name();
             case ENUM -> quoted(type.name());
             case CUSTOM, RANGE, MULTIRANGE -> type.name();
@@ -197,7 +197,7 @@ public final class TypeNames {
             case BOOL, INT2, INT4, INT8, OID, FLOAT4, FLOAT8, TEXT, CHAR, NAME, UNKNOWN ->
                     throw noModifier(type);
             case UNSIGNED8, MONEY -> throw noModifier(type);
-            case BYTEA, DATE, UUID, ENUM, JSON, JSONB, JSONPATH -> throw noModifier(type);
+            case BYTEA, DATE, CITEXT, UUID, ENUM, JSON, JSONB, JSONPATH -> throw noModifier(type);
             case CUSTOM, RANGE, MULTIRANGE -> throw noModifier(type);
             case ARRAY, VECTOR, RECORD, VOID, PSEUDO -> throw noModifier(type);
         };

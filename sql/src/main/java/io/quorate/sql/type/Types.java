@@ -5,12 +5,17 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The table of built-in types, by OID and by name. Filled once, immutable.
 public final class Types {
     private static final Map<Integer, SqlType> BY_OID = new LinkedHashMap<>();
     private static final Map<String, SqlType> BY_NAME = new LinkedHashMap<>();
+
+    /// The types of extensions. Their names belong to the schema that an extension is installed in.
+    private static final List<SqlType> OF_EXTENSIONS =
+            List.of(SqlType.CITEXT, Objects.requireNonNull(SqlType.arrayOf(SqlType.CITEXT)));
 
     static {
         for (SqlType type : scalars()) {
@@ -31,8 +36,26 @@ public final class Types {
         return List.copyOf(BY_OID.values());
     }
 
+    /// A type that needs no descriptor: one that is built in, or an extension's.
     public static @Nullable SqlType byOid(int oid) {
+        SqlType type = builtIn(oid);
+        for (int i = 0; type == null && i < OF_EXTENSIONS.size(); i++) {
+            type = OF_EXTENSIONS.get(i).oid() == oid ? OF_EXTENSIONS.get(i) : null;
+        }
+        return type;
+    }
+
+    /// A type that every database has.
+    public static @Nullable SqlType builtIn(int oid) {
         return BY_OID.get(oid);
+    }
+
+    /// As [#byName], for the data files, which also name the types of extensions.
+    public static @Nullable SqlType byNameWithExtensions(String name) {
+        return OF_EXTENSIONS.stream()
+                .filter(each -> each.name().equals(name))
+                .findAny()
+                .orElse(byName(name));
     }
 
     /// By `pg_type.typname`, such as `int4` or `_text`; SQL's spellings are [TypeNames]'.

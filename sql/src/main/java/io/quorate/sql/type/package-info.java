@@ -14,6 +14,7 @@
 /// | FLOAT4, FLOAT8 | `Float`, `Double` | NaN equals itself and is the largest |
 /// | NUMERIC | `Numeric` | a decimal with its display scale, NaN or an infinity |
 /// | TEXT, VARCHAR, BPCHAR, NAME, CHAR, UNKNOWN | `String` | bpchar keeps its padding |
+/// | CITEXT | `String` | as it was spelled |
 /// | BYTEA | `ByteSlice` | |
 /// | BIT, VARBIT | [BitString] | |
 /// | DATE | `Long` | days since 2000-01-01; the `int` extremes are -infinity and infinity |
@@ -34,7 +35,7 @@
 /// | VOID | `String` | always empty |
 ///
 /// **Order and equality** (`Datums`) are PostgreSQL's, under the C collation: text by code point
-/// (the order of its UTF-8 bytes), bpchar without its trailing blanks, NaN above every number,
+/// (the order of its UTF-8 bytes), bpchar without its trailing blanks, citext in lower case, NaN above every number,
 /// `-0` equal to `0`, 1.0 equal to 1.00 (and hashed alike), intervals by their length with a month
 /// of 30 days and a day of 24 hours, uuid and bytea by unsigned bytes, arrays element by element
 /// and then by length. NULL has no place in `compare`: a sort operator puts it last by default.

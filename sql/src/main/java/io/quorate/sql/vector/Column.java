@@ -33,7 +33,8 @@ public final class Column {
     public static boolean isNumber(SqlType type) {
         return switch (type.kind()) {
             case BOOL, INT2, INT4, INT8, MONEY, OID, DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> true;
-            case FLOAT4, FLOAT8, NUMERIC, TEXT, VARCHAR, BPCHAR, CHAR, NAME, UNKNOWN -> false;
+            case FLOAT4, FLOAT8, NUMERIC, TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN ->
+                    false;
             case BYTEA, INTERVAL, UUID, ENUM, JSON, JSONB, JSONPATH, ARRAY, VECTOR -> false;
             // The order of unsigned numbers is another one.
             case TIMETZ, BIT, VARBIT, UNSIGNED8 -> false;

@@ -229,6 +229,9 @@ final class CallBinder implements Subexpressions {
         Schema schema = expressions.binding().context().schema();
         DatabaseDescriptor.Extension extension =
                 AvailableExtension.providing(call.name().parts(), schema);
+        if (AvailableExtension.isCitextOverload(call.name().parts())) {
+            return AvailableExtension.hasCitext(call.name().parts().getFirst(), schema);
+        }
         return extension != null
                 && call.name()
                         .qualifier()

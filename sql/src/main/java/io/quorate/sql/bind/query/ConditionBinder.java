@@ -312,7 +312,7 @@ final class ConditionBinder {
             Expression leftSide,
             Query query,
             int position) {
-        OperatorBinder.checkSchema(operator);
+        operators.checkSchema(operator);
         List<Expr> left =
                 leftSide instanceof Compound.Row row
                         ? elements(row)
@@ -329,7 +329,7 @@ final class ConditionBinder {
 
     private Expr quantifiedArray(Condition.QuantifiedArray quantified) {
         int position = quantified.position();
-        OperatorBinder.checkSchema(quantified.operator());
+        operators.checkSchema(quantified.operator());
         Expr left = expressions.bind(quantified.left());
         Expr array = expressions.bind(quantified.array());
         if (Coercer.isUnknown(array)) {
@@ -398,7 +398,7 @@ final class ConditionBinder {
     }
 
     private Expr rows(OperatorName operator, List<Expr> lefts, List<Expr> rights, int position) {
-        OperatorBinder.checkSchema(operator);
+        operators.checkSchema(operator);
         if (lefts.size() != rights.size()) {
             throw Errors.error(
                     ErrorCode.SYNTAX_ERROR,

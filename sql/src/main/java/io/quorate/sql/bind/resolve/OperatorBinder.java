@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.type.CastContext;
@@ -67,10 +68,12 @@ public final class OperatorBinder {
         return coercion == null || coercion.isIdentity() ? null : coercion;
     }
 
-    public static void checkSchema(OperatorName name) {
-        if (!name.schema().isEmpty() && !name.schema().equals(List.of("pg_catalog"))) {
-            throw Errors.unsupported(
-                    "an operator of schema " + String.join(".", name.schema()), name.position());
+    public void checkSchema(OperatorName name) {
+        String namespace = String.join(".", name.schema());
+        if (!name.schema().isEmpty()
+                && !namespace.equals("pg_catalog")
+                && !AvailableExtension.hasCitext(namespace, binding.context().schema())) {
+            throw Errors.unsupported("an operator of schema " + namespace, name.position());
         }
     }
 

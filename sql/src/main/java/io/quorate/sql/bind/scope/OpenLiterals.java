@@ -142,7 +142,7 @@ public final class OpenLiterals {
     private static boolean isPlain(TypeKind kind) {
         return switch (kind) {
             case BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC -> true;
-            case TEXT, VARCHAR, BPCHAR, CHAR, NAME, BYTEA, UUID, JSON, JSONB -> true;
+            case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, BYTEA, UUID, JSON, JSONB -> true;
             default -> false;
         };
     }

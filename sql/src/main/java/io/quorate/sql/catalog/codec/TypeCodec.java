@@ -28,6 +28,7 @@ public final class TypeCodec {
         out.putByte(
                 switch (type) {
                     case EnumType _ -> ENUM;
+                    case TypeDescriptor.ExtensionType provided -> throw provided.unchangeable();
                     case DomainType made -> made.domain() == 0 ? DOMAIN : NESTED_DOMAIN;
                     case CompositeType _ -> COMPOSITE;
                 });
@@ -36,6 +37,7 @@ public final class TypeCodec {
         out.putString(type.schema());
         out.putString(type.name());
         switch (type) {
+            case TypeDescriptor.ExtensionType provided -> throw provided.unchangeable();
             case EnumType made ->
                     DescriptorCodec.writeList(made.labels(), out, TypeCodec::writeLabel);
             case CompositeType made -> {

@@ -9,10 +9,14 @@ import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +63,13 @@ public final class Extensions {
                                 namespaceOid(
                                         namespace == null ? session.creationSchema() : namespace,
                                         changes.known()));
+        if (available == AvailableExtension.CITEXT) {
+            changes.requireExtensionTypes();
+            UserTypes.free(
+                    new QualifiedName(List.of(SqlType.CITEXT.name()), 0),
+                    AvailableExtension.schemaOf(extension, changes.known()),
+                    changes.known());
+        }
         DatabaseDescriptor database = changes.known().database();
         changes.put(
                 database.withExtensions(

@@ -217,7 +217,12 @@ public final class UserTypes {
 
     public static @Nullable TypeDescriptor find(
             QualifiedName name, Schema schema, DdlSession session) {
-        return schema.findType(ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        TypeDescriptor type =
+                schema.findType(ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        if (type instanceof TypeDescriptor.ExtensionType provided) {
+            throw provided.unchangeable();
+        }
+        return type;
     }
 
     public static QuorateException missing(QualifiedName name) {

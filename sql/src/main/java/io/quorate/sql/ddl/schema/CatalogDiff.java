@@ -262,7 +262,7 @@ final class CatalogDiff {
             }
             case TypeDescriptor.CompositeType composite ->
                     traits.oids().add(composite.relationOid());
-            case TypeDescriptor.EnumType _ -> {}
+            case TypeDescriptor.EnumType _, TypeDescriptor.ExtensionType _ -> {}
         }
         return traits;
     }

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -344,6 +345,12 @@ public final class SchemaTransaction {
     public void requireNestedDomains() {
         if (manager.env().clusterVersion() < TypeDescriptor.DomainType.NESTING_CLUSTER_VERSION) {
             throw TypeDescriptor.DomainType.clusterTooOld();
+        }
+    }
+
+    public void requireExtensionTypes() {
+        if (manager.env().clusterVersion() < AvailableExtension.TYPES_CLUSTER_VERSION) {
+            throw AvailableExtension.clusterTooOld();
         }
     }
 

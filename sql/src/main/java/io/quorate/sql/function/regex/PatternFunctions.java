@@ -12,10 +12,10 @@ import io.quorate.sql.regex.Matches;
 import io.quorate.sql.regex.Regex;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// LIKE, SIMILAR TO and the regular expressions.
@@ -55,12 +55,7 @@ public final class PatternFunctions {
     }
 
     private static boolean likeIgnoringCase(@Nullable Object[] a) {
-        return Like.matches(folded(textAt(a, 0)), folded(textAt(a, 1)));
-    }
-
-    /// Each character by itself. `toLowerCase` has two exceptions to that: a final `Σ`, and `İ`, which becomes two.
-    private static String folded(String text) {
-        return text.replace('Σ', 'σ').replace('İ', 'i').toLowerCase(Locale.ROOT);
+        return Like.matches(StringTypes.foldCase(textAt(a, 0)), StringTypes.foldCase(textAt(a, 1)));
     }
 
     private static void regex(Registry registry, String name, String flags, boolean wanted) {

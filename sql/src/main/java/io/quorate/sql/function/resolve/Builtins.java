@@ -40,6 +40,7 @@ import io.quorate.sql.function.system.SystemFunctions;
 import io.quorate.sql.function.system.UuidFunctions;
 import io.quorate.sql.function.text.BytesFunctions;
 import io.quorate.sql.function.text.BytesParts;
+import io.quorate.sql.function.text.CitextFunctions;
 import io.quorate.sql.function.text.FormatFunctions;
 import io.quorate.sql.function.text.TextFunctions;
 import io.quorate.sql.function.text.TextShapes;
@@ -60,6 +61,7 @@ final class Builtins {
         BitFunctions.register(registry);
         PatternFunctions.register(registry);
         RegexSearches.register(registry);
+        CitextFunctions.register(registry);
         FormatFunctions.register(registry);
         Identifiers.register(registry);
         DegreeFunctions.register(registry);

@@ -91,6 +91,7 @@ final class Tables {
         rows.addAll(rows("enum-aggregates.tsv"));
         rows.addAll(rows("range-aggregates.tsv"));
         rows.addAll(rows("network-aggregates.tsv"));
+        rows.addAll(rows("extension-aggregates.tsv"));
         for (String[] row : rows) {
             AggregateFunction.Factory factory =
                     Check.present(registry.aggregateNamed(row[1]), "implemented: " + row[1]);
@@ -126,6 +127,7 @@ final class Tables {
         rows.addAll(rows("enum-operators.tsv"));
         rows.addAll(rows("range-operators.tsv"));
         rows.addAll(rows("network-operators.tsv"));
+        rows.addAll(rows("extension-operators.tsv"));
         Map<String, String[]> byOid = new HashMap<>();
         rows.forEach(row -> byOid.put(row[0], row));
         for (String[] row : rows) {
@@ -169,7 +171,7 @@ final class Tables {
 
     private static SqlType type(String name) {
         @Nullable SqlType record = RowTypes.named(name);
-        @Nullable SqlType type = record == null ? Types.byName(name) : record;
+        @Nullable SqlType type = record == null ? Types.byNameWithExtensions(name) : record;
         return Check.present(type, "the data files name known types: " + name);
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.range;
 
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.type.TypeKind;
 import org.jspecify.annotations.Nullable;
 
 /// The range of texts that a pattern can match. Texts sort by code point.
@@ -14,7 +15,8 @@ final class TextPrefixes {
             return "";
         }
         if (call.callee().isOperator("~~")) {
-            return ofLike(pattern);
+            boolean ignoresCase = call.children().getFirst().type().kind() == TypeKind.CITEXT;
+            return ignoresCase ? "" : ofLike(pattern);
         }
         return call.callee().name().equals("starts_with") ? pattern : "";
     }

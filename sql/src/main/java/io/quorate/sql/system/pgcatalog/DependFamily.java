@@ -26,6 +26,7 @@ import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.Types;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class DependFamily {
     private static final String NORMAL = "n";
     private static final String AUTOMATIC = "a";
     private static final String INTERNAL = "i";
+    private static final String MEMBER = "e";
     private static final String PARTITION_PRIMARY = "P";
     private static final String PARTITION_SECONDARY = "S";
 
@@ -88,6 +90,14 @@ public final class DependFamily {
             inSchema(
                     new Address(CommentTarget.EXTENSION, extension.oid(), 0),
                     AvailableExtension.schemaOf(extension, schema));
+        }
+        TypeDescriptor.ExtensionType citext = AvailableExtension.citextIn(schema);
+        if (citext != null) {
+            ofType(citext);
+            add(
+                    type(citext.oid()),
+                    new Address(CommentTarget.EXTENSION, citext.extension().oid(), 0),
+                    MEMBER);
         }
         schema.types().forEach(this::ofType);
         ListedTable.all(schema).forEach(this::ofTable);
@@ -310,7 +320,7 @@ public final class DependFamily {
     }
 
     private void onType(Address from, long type) {
-        if (type >= Oids.FIRST_ASSIGNED && schema.typeByOid((int) type) != null) {
+        if (Types.builtIn((int) type) == null && schema.typeByOid((int) type) != null) {
             add(from, type(type), NORMAL);
         }
     }

@@ -31,11 +31,15 @@ import org.jspecify.annotations.Nullable;
 
 /// pg_index, pg_constraint and what indexes are made of: access methods, operator classes.
 public final class IndexFamily {
+    /// The oid of the operator class of `citext`, and of its family.
+    private static final long CITEXT_OPS = 13_702;
+
     private final TypeTable types;
     private final Map<Long, Long> operatorClasses = new LinkedHashMap<>();
 
     public IndexFamily(TypeTable types) {
         this.types = types;
+        operatorClasses.put((long) SqlType.CITEXT.oid(), CITEXT_OPS);
         for (String[] row : Resources.table("operator-classes.tsv")) {
             if (row[4].equals("t")) {
                 operatorClasses.put(Long.parseLong(row[3]), Long.parseLong(row[0]));
@@ -50,8 +54,8 @@ public final class IndexFamily {
                 (schema, rows) -> rows.addTables(schema, this::indexes));
         contents.ofSchema(Schema.PG_CATALOG, "pg_constraint", IndexFamily::constraints);
         contents.ofSchema(Schema.PG_CATALOG, "pg_am", (schema, rows) -> accessMethods(rows));
-        contents.ofSchema(Schema.PG_CATALOG, "pg_opclass", (schema, rows) -> classes(rows));
-        contents.ofSchema(Schema.PG_CATALOG, "pg_opfamily", (schema, rows) -> families(rows));
+        contents.ofSchema(Schema.PG_CATALOG, "pg_opclass", IndexFamily::classes);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_opfamily", IndexFamily::families);
     }
 
     private void indexes(Schema schema, ListedTable listed, RowSet rows) {
@@ -143,7 +147,8 @@ public final class IndexFamily {
                     case RANGE -> RangeTypes.ANYRANGE;
                     case MULTIRANGE -> RangeTypes.ANYMULTIRANGE;
                     case ENUM -> SqlType.ANYENUM;
-                    case BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC, TEXT, BPCHAR -> type;
+                    case BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC, TEXT, BPCHAR, CITEXT ->
+                            type;
                     case CHAR, NAME, BYTEA, DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> type;
                     case TIMETZ, BIT, VARBIT, UNSIGNED8, MONEY -> type;
                     case INTERVAL,
@@ -303,7 +308,18 @@ public final class IndexFamily {
                 .set("amtype", type);
     }
 
-    private static void classes(RowSet rows) {
+    private static void classes(Schema schema, RowSet rows) {
+        if (schema.type(SqlType.CITEXT.oid()) != null) {
+            rows.row()
+                    .set("oid", CITEXT_OPS)
+                    .set("opcmethod", Oids.BTREE)
+                    .set("opcname", "citext_ops")
+                    .set("opcnamespace", Oids.PG_CATALOG)
+                    .set("opcowner", Oids.SUPERUSER)
+                    .set("opcfamily", CITEXT_OPS)
+                    .set("opcintype", SqlType.CITEXT.oid())
+                    .set("opcdefault", true);
+        }
         for (String[] row : Resources.table("operator-classes.tsv")) {
             rows.row()
                     .set("oid", Long.parseLong(row[0]))
@@ -317,7 +333,15 @@ public final class IndexFamily {
         }
     }
 
-    private static void families(RowSet rows) {
+    private static void families(Schema schema, RowSet rows) {
+        if (schema.type(SqlType.CITEXT.oid()) != null) {
+            rows.row()
+                    .set("oid", CITEXT_OPS)
+                    .set("opfmethod", Oids.BTREE)
+                    .set("opfname", "citext_ops")
+                    .set("opfnamespace", Oids.PG_CATALOG)
+                    .set("opfowner", Oids.SUPERUSER);
+        }
         for (String[] row : Resources.table("operator-families.tsv")) {
             rows.row()
                     .set("oid", Long.parseLong(row[0]))

@@ -2,6 +2,7 @@ package io.quorate.sql.system.pgcatalog;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
@@ -29,22 +30,22 @@ public final class RoutineFamily {
                 PG_CATALOG,
                 "pg_proc",
                 (schema, rows) -> {
-                    routines(rows);
+                    routines(schema, rows);
                     UserRoutines.procedures(schema, rows);
                 });
         contents.ofSchema(
                 PG_CATALOG,
                 "pg_aggregate",
                 (schema, rows) -> {
-                    aggregates(rows);
+                    aggregates(schema, rows);
                     UserRoutines.aggregates(schema, rows);
                 });
-        contents.ofSchema(PG_CATALOG, "pg_operator", (schema, rows) -> operators(rows));
-        contents.ofSchema(PG_CATALOG, "pg_cast", (schema, rows) -> casts(rows));
+        contents.ofSchema(PG_CATALOG, "pg_operator", (schema, rows) -> operators(schema, rows));
+        contents.ofSchema(PG_CATALOG, "pg_cast", (schema, rows) -> casts(schema, rows));
     }
 
-    private void routines(RowSet rows) {
-        for (Routine routine : functions.all()) {
+    private void routines(Schema schema, RowSet rows) {
+        for (Routine routine : installed(schema)) {
             List<Long> arguments = new ArrayList<>();
             routine.argumentTypes().forEach(type -> arguments.add((long) type.oid()));
             RowSet.Row row =
@@ -133,8 +134,8 @@ public final class RoutineFamily {
         };
     }
 
-    private void aggregates(RowSet rows) {
-        for (Routine routine : functions.all()) {
+    private void aggregates(Schema schema, RowSet rows) {
+        for (Routine routine : installed(schema)) {
             if (routine instanceof AggregateFunction aggregate) {
                 rows.row()
                         .set("aggfnoid", routine.oid())
@@ -144,9 +145,12 @@ public final class RoutineFamily {
         }
     }
 
-    private void operators(RowSet rows) {
+    private void operators(Schema schema, RowSet rows) {
         for (SqlOperator operator : functions.operators().all()) {
             SqlType left = operator.left();
+            if (!areInstalled(operator.function().argumentTypes(), schema)) {
+                continue;
+            }
             rows.row()
                     .set("oid", operator.oid())
                     .set("oprname", operator.symbol())
@@ -163,9 +167,12 @@ public final class RoutineFamily {
     }
 
     /// Casts are computed here, not called: they have no function.
-    private static void casts(RowSet rows) {
+    private static void casts(Schema schema, RowSet rows) {
         long oid = 10_000;
         for (Casts.CastRow cast : Casts.all()) {
+            if (!areInstalled(List.of(cast.source(), cast.target()), schema)) {
+                continue;
+            }
             rows.row()
                     .set("oid", oid++)
                     .set("castsource", cast.source().oid())
@@ -181,5 +188,16 @@ public final class RoutineFamily {
             case ASSIGNMENT -> "a";
             case EXPLICIT -> "e";
         };
+    }
+
+    private List<Routine> installed(Schema schema) {
+        return functions.all().stream()
+                .filter(each -> areInstalled(each.argumentTypes(), schema))
+                .toList();
+    }
+
+    /// False if one is the type of an extension that the database lacks.
+    private static boolean areInstalled(List<SqlType> types, Schema schema) {
+        return !types.contains(SqlType.CITEXT) || schema.type(SqlType.CITEXT.oid()) != null;
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -39,6 +40,10 @@ public final class TypeFamily {
             type(rows, type, types.of(type));
         }
         type(rows, RoutineTypes.TRIGGER, TypeTable.TRIGGER);
+        TypeDescriptor citext = AvailableExtension.citextIn(schema);
+        if (citext != null) {
+            userType(schema, citext, rows);
+        }
         for (TypeDescriptor made : schema.types()) {
             RowSet.Row row = userType(schema, made, rows);
             if (made instanceof TypeDescriptor.DomainType domain) {

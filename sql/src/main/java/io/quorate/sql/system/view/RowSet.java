@@ -112,7 +112,7 @@ public final class RowSet {
             case INT2, INT4, INT8, MONEY, OID, DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> 0L;
             case FLOAT4 -> 0f;
             case FLOAT8 -> 0d;
-            case TEXT, VARCHAR, BPCHAR, CHAR, NAME -> "";
+            case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME -> "";
             case ARRAY, VECTOR ->
                     SqlArray.empty(Check.present(type.element(), "arrays have elements"));
             case CUSTOM, RANGE, MULTIRANGE ->

@@ -3,6 +3,7 @@ package io.quorate.sql.system.view;
 import io.quorate.common.check.Check;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.Types;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -87,10 +88,13 @@ public final class TypeTable {
         if (type.kind() == TypeKind.ENUM) {
             return ENUM;
         }
+        if (type.kind() == TypeKind.CITEXT) {
+            return of(SqlType.TEXT);
+        }
         if (type.hasKnownFields()) {
             return COMPOSITE;
         }
-        if (element != null && (element.kind() == TypeKind.ENUM || element.hasKnownFields())) {
+        if (element != null && (Types.builtIn(element.oid()) == null || element.hasKnownFields())) {
             return ofArray(element.oid());
         }
         return Check.present(byOid.get(type.oid()), "types.tsv knows the type " + type.name());

@@ -145,6 +145,11 @@ public final class Casts {
         if (row.method() == 'i') {
             return new Coercions.ByText(row.source(), row.target());
         }
+        if (row.method() == 'b'
+                && (row.source().kind() == TypeKind.CITEXT
+                        || row.target().kind() == TypeKind.CITEXT)) {
+            return Coercions.RELABEL;
+        }
         boolean sameClass = row.source().kind().isString() && row.method() == 'b';
         return sameClass ? Coercions.IDENTITY : Coercions.between(row.source(), row.target());
     }
@@ -153,8 +158,12 @@ public final class Casts {
         Map<Pair, CastRow> rows = new LinkedHashMap<>();
         for (String line : ResourceLines.of("casts.tsv")) {
             String[] fields = line.split("\t");
-            SqlType source = Check.present(Types.byName(fields[0]), "casts.tsv knows its types");
-            SqlType target = Check.present(Types.byName(fields[1]), "casts.tsv knows its types");
+            SqlType source =
+                    Check.present(
+                            Types.byNameWithExtensions(fields[0]), "casts.tsv knows its types");
+            SqlType target =
+                    Check.present(
+                            Types.byNameWithExtensions(fields[1]), "casts.tsv knows its types");
             CastContext context =
                     switch (fields[2]) {
                         case "i" -> CastContext.IMPLICIT;

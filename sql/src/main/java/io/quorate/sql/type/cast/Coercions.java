@@ -52,6 +52,9 @@ final class Coercions {
                 }
             };
 
+    /// Keeps the value but changes what it equals, so the optimizer must not look through it.
+    static final Coercion RELABEL = pure(value -> value);
+
     private Coercions() {}
 
     /// Out through the text form of one type, in through that of the other.
@@ -74,7 +77,8 @@ final class Coercions {
                 case BIT, VARBIT, UNSIGNED8, MONEY -> false;
                 case CUSTOM -> false;
                 case RANGE, MULTIRANGE -> true;
-                case BOOL, INT2, INT4, INT8, NUMERIC, TEXT, VARCHAR, BPCHAR, CHAR, NAME -> false;
+                case BOOL, INT2, INT4, INT8, NUMERIC, TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME ->
+                        false;
                 case UNKNOWN, UUID, JSON, JSONB, JSONPATH, VECTOR, VOID, PSEUDO -> false;
             };
         }
@@ -161,7 +165,7 @@ final class Coercions {
             case OID -> ofOid(target);
             case FLOAT4, FLOAT8 -> ofFloat(target);
             case NUMERIC -> ofNumeric(target);
-            case TEXT, VARCHAR, BPCHAR, NAME, CHAR -> ofString(source, target);
+            case TEXT, VARCHAR, BPCHAR, CITEXT, NAME, CHAR -> ofString(source, target);
             case DATE, TIME, TIMESTAMP, TIMESTAMPTZ, INTERVAL -> ofDateTime(source, target);
             case BIT, VARBIT ->
                     target.category() == TypeCategory.NUMERIC

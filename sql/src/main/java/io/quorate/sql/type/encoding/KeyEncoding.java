@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// encoding is never the beginning of another, so that encodings may follow each other.
 ///
 /// Equal values give equal bytes even where they print differently (numeric 1.0 and 1.00, the
-/// trailing blanks of bpchar, -0): a row that must show the difference keeps the value itself.
+/// trailing blanks of bpchar, the case of citext, -0): a row that must show the difference keeps the value itself.
 ///
 /// The layout is described in `docs/internals/storage-format.md`; an index notes the [#VERSION]
 /// that wrote it, for a key has no room for a version of its own.
@@ -65,6 +65,7 @@ public final class KeyEncoding {
             case FLOAT8 -> writer.putLong(doubleBits((Double) value));
             case NUMERIC -> NumericKey.encode((Numeric) value, writer);
             case TEXT, VARCHAR, CHAR, NAME, UNKNOWN, VOID -> putText((String) value, writer);
+            case CITEXT -> putText(StringTypes.foldCase((String) value), writer);
             case BPCHAR -> putText(StringTypes.trimBpchar((String) value), writer);
             case BYTEA -> putGroups(((ByteSlice) value).asReadOnlyArray(), writer);
             case INTERVAL -> putLength(((Interval) value).lengthMicros(), writer);
@@ -106,7 +107,7 @@ public final class KeyEncoding {
             case FLOAT4 -> floatOf(reader.getInt());
             case FLOAT8 -> doubleOf(reader.getLong());
             case NUMERIC -> NumericKey.decode(reader);
-            case TEXT, VARCHAR, CHAR, NAME, UNKNOWN, VOID -> getText(reader);
+            case TEXT, VARCHAR, CHAR, NAME, UNKNOWN, VOID, CITEXT -> getText(reader);
             case BPCHAR -> TypmodCoercion.coerceToTypmod(type, getText(reader), true);
             case BYTEA -> getGroups(reader);
             case INTERVAL -> getLength(reader);
@@ -135,7 +136,7 @@ public final class KeyEncoding {
         return switch (type.kind()) {
             case BOOL, INT2, INT4, INT8, OID, UNSIGNED8, MONEY, ENUM, FLOAT4, FLOAT8 -> true;
             case DATE, TIME, TIMESTAMP, TIMESTAMPTZ, UUID, NUMERIC -> true;
-            case TEXT, VARCHAR, CHAR, NAME, BPCHAR, BYTEA -> true;
+            case TEXT, VARCHAR, CHAR, NAME, BPCHAR, CITEXT, BYTEA -> true;
             default -> false;
         };
     }
@@ -147,7 +148,7 @@ public final class KeyEncoding {
             case BOOL, INT2, INT4, INT8, OID, TEXT, VARCHAR, CHAR, NAME, UNKNOWN, VOID -> true;
             case BYTEA, DATE, TIME, TIMESTAMP, TIMESTAMPTZ, UUID, ENUM -> true;
             case TIMETZ, BIT, VARBIT, UNSIGNED8, MONEY -> true;
-            case FLOAT4, FLOAT8, NUMERIC, INTERVAL, JSONB -> false;
+            case FLOAT4, FLOAT8, NUMERIC, INTERVAL, JSONB, CITEXT -> false;
             // With a length the padding comes back by itself.
             case BPCHAR -> type.typmod() >= 0;
             case ARRAY, VECTOR -> isExact(TypeText.elementOf(type));

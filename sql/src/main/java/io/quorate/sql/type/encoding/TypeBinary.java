@@ -59,7 +59,7 @@ public final class TypeBinary {
             case FLOAT4 -> writer.putInt(Float.floatToIntBits((Float) value));
             case FLOAT8 -> writer.putLong(Double.doubleToLongBits((Double) value));
             case NUMERIC -> NumericBinary.encode((Numeric) value, writer);
-            case TEXT, VARCHAR, BPCHAR, NAME, UNKNOWN, VOID, JSON ->
+            case TEXT, VARCHAR, BPCHAR, CITEXT, NAME, UNKNOWN, VOID, JSON ->
                     writer.putRaw(((String) value).getBytes(StandardCharsets.UTF_8));
             case CHAR ->
                     writer.putByte(((String) value).isEmpty() ? 0 : ((String) value).charAt(0));
@@ -133,7 +133,8 @@ public final class TypeBinary {
             case FLOAT4 -> Float.intBitsToFloat(reader.getInt());
             case FLOAT8 -> Double.longBitsToDouble(reader.getLong());
             case NUMERIC -> NumericBinary.decode(reader);
-            case TEXT, VARCHAR, BPCHAR, UNKNOWN, VOID -> utf8(reader.getRaw(reader.remaining()));
+            case TEXT, VARCHAR, BPCHAR, CITEXT, UNKNOWN, VOID ->
+                    utf8(reader.getRaw(reader.remaining()));
             case NAME -> StringTypes.fitName(utf8(reader.getRaw(reader.remaining())));
             case CHAR -> {
                 int code = reader.getByte();

@@ -54,7 +54,7 @@ public final class TypeText {
             case ENUM -> encodeEnum(type, (Long) value, format);
             case FLOAT4 -> FloatText.format((Float) value, format.extraFloatDigits());
             case FLOAT8 -> FloatText.format((Double) value, format.extraFloatDigits());
-            case TEXT, VARCHAR, BPCHAR, CHAR, NAME, UNKNOWN, VOID -> (String) value;
+            case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN, VOID -> (String) value;
             case JSON -> (String) value;
             case JSONB -> JsonFormat.format((Json) value);
             case BYTEA -> ByteaText.format((ByteSlice) value, format.byteaHex());
@@ -92,7 +92,7 @@ public final class TypeText {
                     case FLOAT4 -> NumberText.parseFloat4(text);
                     case FLOAT8 -> NumberText.parseFloat8(text);
                     case NUMERIC -> NumberText.parseNumeric(text);
-                    case TEXT, VARCHAR, BPCHAR, UNKNOWN -> text;
+                    case TEXT, VARCHAR, BPCHAR, CITEXT, UNKNOWN -> text;
                     case VOID -> "";
                     case CHAR -> StringTypes.fitChar(text);
                     case NAME -> StringTypes.fitName(text);

@@ -47,7 +47,18 @@ public final class TypmodCoercion {
             case UNSIGNED8, MONEY -> value;
             case BOOL, INT2, INT4, INT8, OID, FLOAT4, FLOAT8, TEXT, CHAR, NAME, UNKNOWN -> value;
             case CUSTOM, RANGE, MULTIRANGE -> value;
-            case BYTEA, DATE, UUID, ENUM, JSON, JSONB, JSONPATH, VECTOR, RECORD, VOID, PSEUDO ->
+            case BYTEA,
+                    DATE,
+                    CITEXT,
+                    UUID,
+                    ENUM,
+                    JSON,
+                    JSONB,
+                    JSONPATH,
+                    VECTOR,
+                    RECORD,
+                    VOID,
+                    PSEUDO ->
                     value;
         };
     }

@@ -56,7 +56,7 @@ public final class ValueEncoding {
             case FLOAT4 -> writer.putInt(Float.floatToIntBits((Float) value));
             case FLOAT8 -> writer.putLong(Double.doubleToLongBits((Double) value));
             case NUMERIC -> putNumeric((Numeric) value, writer);
-            case TEXT, VARCHAR, BPCHAR, CHAR, NAME, UNKNOWN, VOID, JSON ->
+            case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN, VOID, JSON ->
                     writer.putRaw(((String) value).getBytes(StandardCharsets.UTF_8));
             case JSONPATH -> writer.putRaw(value.toString().getBytes(StandardCharsets.UTF_8));
             case JSONB -> JsonBytes.write((Json) value, writer);
@@ -146,7 +146,7 @@ public final class ValueEncoding {
             case FLOAT4 -> Float.intBitsToFloat(reader.getInt());
             case FLOAT8 -> Double.longBitsToDouble(reader.getLong());
             case NUMERIC -> getNumeric(reader);
-            case TEXT, VARCHAR, BPCHAR, CHAR, NAME, UNKNOWN, VOID, JSON ->
+            case TEXT, VARCHAR, BPCHAR, CITEXT, CHAR, NAME, UNKNOWN, VOID, JSON ->
                     reader.getRaw(reader.remaining()).toUtf8();
             case JSONPATH -> JsonPath.parseStored(reader.getRaw(reader.remaining()).toUtf8());
             case JSONB -> JsonBytes.read(reader);

@@ -42,6 +42,7 @@ public final class Datums {
             case NUMERIC -> ((Numeric) left).compareTo((Numeric) right);
             case TEXT, VARCHAR, CHAR, NAME, UNKNOWN, VOID ->
                     StringTypes.compare((String) left, (String) right);
+            case CITEXT -> StringTypes.compareIgnoringCase((String) left, (String) right);
             case BPCHAR -> StringTypes.compareBpchar((String) left, (String) right);
             case BYTEA -> ((ByteSlice) left).compareTo((ByteSlice) right);
             case INTERVAL ->
@@ -83,6 +84,7 @@ public final class Datums {
             case FLOAT4 -> hashFloat((Float) value);
             case FLOAT8 -> hashFloat((Double) value);
             case TEXT, VARCHAR, CHAR, NAME, UNKNOWN, VOID -> value.hashCode();
+            case CITEXT -> StringTypes.foldCase((String) value).hashCode();
             case BPCHAR -> StringTypes.trimBpchar((String) value).hashCode();
             case INTERVAL -> ((Interval) value).lengthMicros().hashCode();
             case JSONB -> JsonOrder.hash((Json) value);
