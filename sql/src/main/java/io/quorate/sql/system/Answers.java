@@ -15,6 +15,7 @@ import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.CatalogNames;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.Descriptions;
+import io.quorate.sql.system.pgcatalog.ObjectIdentities;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
 import io.quorate.sql.system.pgcatalog.PartitionFamily;
 import io.quorate.sql.system.pgcatalog.RoutineText;
@@ -94,6 +95,12 @@ record Answers(CatalogNames names, Definitions definitions) {
                 yield path.isEmpty() ? null : path.getLast();
             }
             case "pg_partition_tree" -> PartitionFamily.tree(names.schema(), oid(arguments));
+            case "pg_identify_object" ->
+                    new ObjectIdentities(names)
+                            .identify(
+                                    oid(arguments),
+                                    number(arguments, 1),
+                                    (int) number(arguments, 2));
             case "pg_tablespace_location" -> "";
             case "pg_get_keywords" -> Words.all().stream().map(Answers::keyword).iterator();
             default -> absent(function);

@@ -39,7 +39,20 @@ public final class RowTypes {
                             "option",
                             List.of(
                                     new Field("option_name", SqlType.TEXT),
-                                    new Field("option_value", SqlType.TEXT))));
+                                    new Field("option_value", SqlType.TEXT))),
+                    new Anonymous(
+                            "object_identity",
+                            List.of(
+                                    new Field("type", SqlType.TEXT),
+                                    new Field("schema", SqlType.TEXT),
+                                    new Field("name", SqlType.TEXT),
+                                    new Field("identity", SqlType.TEXT))),
+                    new Anonymous(
+                            "file",
+                            List.of(
+                                    new Field("name", SqlType.TEXT),
+                                    new Field("size", SqlType.INT8),
+                                    new Field("modification", SqlType.TIMESTAMPTZ))));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(

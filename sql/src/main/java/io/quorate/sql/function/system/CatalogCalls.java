@@ -38,6 +38,7 @@ public final class CatalogCalls {
                     "has_tablespace_privilege",
                     "has_type_privilege",
                     "pg_has_role",
+                    "pg_identify_object",
                     "row_security_active",
                     "pg_table_is_visible",
                     "pg_type_is_visible",

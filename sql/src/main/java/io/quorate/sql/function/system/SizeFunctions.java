@@ -3,20 +3,26 @@ package io.quorate.sql.function.system;
 import static io.quorate.sql.function.registry.Args.longAt;
 import static io.quorate.sql.function.registry.Args.numericAt;
 
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// `pg_size_pretty` and its inverse, `pg_size_bytes`.
+/// `pg_column_size`, `pg_size_pretty` and its inverse, `pg_size_bytes`.
 final class SizeFunctions {
     private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB", "PB");
     private static final List<String> INPUT_UNITS =
@@ -29,12 +35,47 @@ final class SizeFunctions {
     /// A size is shown in the first unit of which it has fewer than this.
     private static final int AMOUNT_END = 10 * 1024;
 
+    private static final long LENGTH_WORD_BYTES = 4;
+
     private SizeFunctions() {}
 
     static void register(Registry registry) {
+        registry.binding(
+                "pg_column_size",
+                signature -> {
+                    SqlType type = signature.argumentTypes().getFirst();
+                    return (c, a) -> sizeOf(type, a[0]);
+                });
         registry.function("pg_size_bytes", (c, a) -> parse(Args.textAt(a, 0)));
         registry.function("pg_size_pretty", (c, a) -> pretty(Numeric.of(longAt(a, 0))));
         registry.function("pg_size_pretty_numeric", (c, a) -> pretty(numericAt(a, 0)));
+    }
+
+    /// The type's fixed length, or else a length word and the value as a row holds it, before compression.
+    private static long sizeOf(SqlType type, @Nullable Object value) {
+        if (value == null) {
+            return 0;
+        }
+        if (type.lengthBytes() > 0) {
+            return type.lengthBytes();
+        }
+        long size = LENGTH_WORD_BYTES;
+        if (value instanceof SqlArray array) {
+            for (int i = 0; i < array.size(); i++) {
+                size += sizeOf(array.elementType(), array.get(i));
+            }
+        } else if (type.kind() == TypeKind.RECORD) {
+            for (Object each : (List<?>) value) {
+                TypedDatum field = (TypedDatum) each;
+                size += sizeOf(field.type(), field.value());
+            }
+        } else {
+            ByteWriter out = new ByteWriter();
+            ValueEncoding.encode(type, value, out);
+            // A literal without a type is a C string.
+            size = out.toSlice().length() + (type.kind() == TypeKind.UNKNOWN ? 1 : size);
+        }
+        return size;
     }
 
     private static long parse(String text) {

@@ -90,7 +90,7 @@ public final class SystemFunctions {
                     return "";
                 });
         registry.function("pg_listening_channels", (c, a) -> c.listeningChannels().iterator());
-        registry.function("pg_is_in_recovery", (c, a) -> false);
+        WalFunctions.register(registry);
         registry.function("pg_my_temp_schema", (c, a) -> 0L);
         registry.function("pg_client_encoding", (c, a) -> "UTF8");
         registry.function("getdatabaseencoding", (c, a) -> "UTF8");

@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// pg_depend and pg_rewrite. pg_dump orders its output by them. As in PostgreSQL, nothing is listed as
 /// depending on a built-in type or function. A view depends on others through its rule, which has its oid.
 public final class DependFamily {
-    private static final long PG_REWRITE = 2618;
 
     // The values of deptype.
     private static final String NORMAL = "n";
@@ -256,7 +255,7 @@ public final class DependFamily {
 
     private void ofView(Derived view) {
         Address self = relation(view.oid(), 0);
-        Address rule = new Address(PG_REWRITE, view.oid(), 0);
+        Address rule = new Address(Oids.PG_REWRITE, view.oid(), 0);
         inSchema(self, view.relation().schema());
         add(rule, self, INTERNAL);
         if (view.relation() instanceof ViewDescriptor plain) {

@@ -78,6 +78,10 @@ public final class RoutineNames {
                 : Objects.equals(INTERNAL_TYPES.get("cstring"), oid) ? "cstring" : "internal";
     }
 
+    @Nullable Routine builtIn(long oid) {
+        return functions.byOid((int) oid);
+    }
+
     boolean exists(String name) {
         return functions.exists(name);
     }

@@ -53,7 +53,7 @@ public final class TriggerFamily {
                                 rows));
     }
 
-    private static List<TableDescriptor> withTriggers(Schema schema) {
+    static List<TableDescriptor> withTriggers(Schema schema) {
         return Stream.concat(
                         schema.tables().stream().filter(table -> !table.triggers().isEmpty()),
                         schema.views().stream()

@@ -23,6 +23,7 @@ public final class Oids {
     public static final long PG_CLASS = 1259;
     public static final long PG_CONSTRAINT = 2606;
     public static final long PG_ATTRDEF = 2604;
+    public static final long PG_REWRITE = 2618;
 
     public static final long HEAP = 2;
     public static final long BTREE = 403;

@@ -50,6 +50,11 @@ class SessionsTest {
                                     observer,
                                     "SELECT state FROM pg_stat_activity WHERE pid = pg_backend_pid()"))
                     .containsExactly("active");
+            assertThat(
+                            Rows.query(
+                                    observer,
+                                    "SELECT inet_client_addr(), inet_client_port() = client_port FROM pg_stat_activity WHERE pid = pg_backend_pid()"))
+                    .containsExactly("127.0.0.1|t");
         }
     }
 

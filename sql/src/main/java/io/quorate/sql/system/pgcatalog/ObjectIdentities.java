@@ -1,0 +1,315 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.PolicyDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.function.AggregateFunction;
+import io.quorate.sql.function.Routine;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.TypedDatum;
+import io.quorate.sql.type.Types;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// `pg_identify_object`, for the catalogs that `pg_depend` and `pg_description` refer to.
+public final class ObjectIdentities {
+    private static final List<String> NO_PATH = List.of();
+
+    private final CatalogNames names;
+    private final ObjectIndex objects;
+    private final Schema schema;
+
+    /// All but the type are null if the object does not exist. Schema and name are unquoted.
+    private record Identity(
+            String type, @Nullable String schema, @Nullable String name, @Nullable String text) {
+        static Identity missing(String type) {
+            return new Identity(type, null, null, null);
+        }
+
+        static Identity unqualified(String type, @Nullable String name) {
+            return new Identity(type, null, name, quoted(name));
+        }
+
+        /// A constraint, trigger, rule or policy.
+        static Identity on(String type, @Nullable String schema, String name, Relation relation) {
+            return new Identity(
+                    type,
+                    schema,
+                    null,
+                    Identifiers.quote(name)
+                            + " on "
+                            + qualified(relation.schema(), relation.name()));
+        }
+    }
+
+    public ObjectIdentities(CatalogNames names) {
+        this.names = names;
+        this.objects = names.objects();
+        this.schema = names.schema();
+    }
+
+    /// A record of type, schema, name and identity.
+    public List<TypedDatum> identify(long catalog, long oid, int column) {
+        Identity found =
+                switch ((int) catalog) {
+                    case (int) CommentTarget.RELATION -> relation(oid, column);
+                    case (int) CommentTarget.TYPE -> type(oid);
+                    case (int) CommentTarget.ROUTINE -> routine(oid);
+                    case (int) CommentTarget.CONSTRAINT -> constraint(oid);
+                    case (int) CommentTarget.TRIGGER -> trigger(oid);
+                    case (int) CommentTarget.POLICY -> policy(oid);
+                    case (int) Oids.PG_ATTRDEF -> columnDefault(oid);
+                    case (int) Oids.PG_REWRITE -> rule(schema.relation(oid));
+                    case (int) CommentTarget.NAMESPACE ->
+                            Identity.unqualified(
+                                    "schema",
+                                    Oids.schemas(schema).entrySet().stream()
+                                            .filter(each -> each.getValue() == oid)
+                                            .map(Map.Entry::getKey)
+                                            .findAny()
+                                            .orElse(null));
+                    case (int) CommentTarget.EXTENSION ->
+                            Identity.unqualified(
+                                    "extension",
+                                    schema.database().extensions().stream()
+                                            .filter(each -> each.oid() == oid)
+                                            .map(DatabaseDescriptor.Extension::name)
+                                            .findAny()
+                                            .orElse(null));
+                    case (int) CommentTarget.DATABASE -> database(schema.catalog().database(oid));
+                    case (int) CommentTarget.ROLE ->
+                            Identity.unqualified("role", names.roleName(oid));
+                    default ->
+                            throw new QuorateException(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "objects of class " + catalog + " cannot be identified");
+                };
+        return List.of(
+                new TypedDatum(SqlType.TEXT, found.type()),
+                new TypedDatum(SqlType.TEXT, quoted(found.schema())),
+                new TypedDatum(SqlType.TEXT, quoted(found.name())),
+                new TypedDatum(SqlType.TEXT, found.text()));
+    }
+
+    private static Identity rule(@Nullable Relation view) {
+        return view == null || view.kind().equals("table")
+                ? Identity.missing("rule")
+                : Identity.on("rule", null, "_RETURN", view);
+    }
+
+    private static Identity database(@Nullable DatabaseDescriptor database) {
+        return Identity.unqualified("database", database == null ? null : database.name());
+    }
+
+    private Identity relation(long oid, int column) {
+        Relation relation = schema.relation(oid);
+        ObjectIndex.Named named = objects.relation(oid);
+        if (named == null) {
+            return Identity.missing("relation");
+        }
+        String type =
+                schema.sequence(oid) != null
+                        ? "sequence"
+                        : objects.index(oid) != null
+                                ? "index"
+                                : relation != null
+                                        ? relation.kind()
+                                        : schema.typeWithPart(oid) != null
+                                                ? "composite type"
+                                                : "view";
+        String text = qualified(named.schema(), named.name());
+        if (column == 0) {
+            return new Identity(type, named.schema(), named.name(), text);
+        }
+        String name = columnName(oid, column);
+        return name == null
+                ? Identity.missing(type + " column")
+                : new Identity(
+                        type + " column",
+                        named.schema(),
+                        named.name(),
+                        text + "." + Identifiers.quote(name));
+    }
+
+    private @Nullable String columnName(long oid, int number) {
+        if (schema.typeWithPart(oid) instanceof TypeDescriptor.CompositeType composite) {
+            return composite.fields().stream()
+                    .filter(each -> each.number() == number)
+                    .map(SqlType.Field::name)
+                    .findAny()
+                    .orElse(null);
+        }
+        if (schema.relation(oid) instanceof ViewDescriptor view) {
+            return number >= 1 && number <= view.columns().size()
+                    ? view.columns().get(number - 1).name()
+                    : null;
+        }
+        TableDescriptor table = objects.table(oid);
+        return table == null
+                ? null
+                : table.visibleColumns().stream()
+                        .filter(each -> each.id() == number)
+                        .map(ColumnDescriptor::name)
+                        .findAny()
+                        .orElse(null);
+    }
+
+    private Identity type(long oid) {
+        String text = RoutineTypes.format(oid, schema, NO_PATH);
+        TypeDescriptor element = schema.typeOfElements(oid);
+        if (element != null) {
+            return new Identity("type", element.schema(), "_" + element.name(), text);
+        }
+        TypeDescriptor made = schema.typeOrRowType(oid);
+        if (made != null) {
+            return new Identity("type", made.schema(), made.name(), text);
+        }
+        SqlType type = Types.builtIn((int) oid);
+        return type != null
+                ? new Identity("type", Schema.PG_CATALOG, type.name(), identityOfType(oid))
+                : Identity.missing("type");
+    }
+
+    /// Qualified, unless SQL has a keyword for it.
+    private String identityOfType(long oid) {
+        String text = RoutineTypes.format(oid, schema, NO_PATH);
+        SqlType type = Types.builtIn((int) oid);
+        SqlType scalar = type != null && type.kind() == TypeKind.ARRAY ? type.element() : type;
+        return scalar == null
+                ? text
+                : switch (scalar.kind()) {
+                    case BOOL,
+                            INT2,
+                            INT4,
+                            INT8,
+                            FLOAT4,
+                            FLOAT8,
+                            NUMERIC,
+                            VARCHAR,
+                            BPCHAR,
+                            BIT,
+                            VARBIT ->
+                            text;
+                    case TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ, INTERVAL -> text;
+                    default -> Schema.PG_CATALOG + "." + text;
+                };
+    }
+
+    private Identity routine(long oid) {
+        RoutineDescriptor routine = schema.routine(oid);
+        if (routine != null) {
+            return routine(
+                    routine.kind().noun(), routine.schema(), routine.name(), routine.inputTypes());
+        }
+        Routine builtIn = names.routines().builtIn(oid);
+        return builtIn != null
+                ? routine(
+                        builtIn instanceof AggregateFunction ? "aggregate" : "function",
+                        Schema.PG_CATALOG,
+                        builtIn.name(),
+                        builtIn.argumentTypes().stream().map(each -> (long) each.oid()).toList())
+                : Identity.missing("routine");
+    }
+
+    private Identity routine(String type, String namespace, String name, List<Long> inputs) {
+        String types = inputs.stream().map(this::identityOfType).collect(Collectors.joining(","));
+        return new Identity(type, namespace, null, qualified(namespace, name) + "(" + types + ")");
+    }
+
+    private Identity constraint(long oid) {
+        var check = objects.check(oid);
+        if (check != null) {
+            return constraint(check.table(), check.part().name());
+        }
+        var key = objects.foreignKey(oid);
+        if (key != null) {
+            return constraint(key.table(), key.part().name());
+        }
+        var index = objects.index(oid);
+        String name = index == null ? null : IndexFamily.constraintName(index.part());
+        if (index != null && name != null) {
+            return constraint(index.table(), name);
+        }
+        if (schema.typeWithPart(oid) instanceof TypeDescriptor.DomainType domain) {
+            for (CheckDescriptor each : domain.checks()) {
+                if (each.oid() == oid) {
+                    return new Identity(
+                            "domain constraint",
+                            domain.schema(),
+                            null,
+                            Identifiers.quote(each.name())
+                                    + " on "
+                                    + qualified(domain.schema(), domain.name()));
+                }
+            }
+        }
+        return Identity.missing("constraint");
+    }
+
+    private static Identity constraint(TableDescriptor table, String name) {
+        return Identity.on("table constraint", table.schema(), name, table);
+    }
+
+    private Identity trigger(long oid) {
+        for (TableDescriptor table : TriggerFamily.withTriggers(schema)) {
+            for (TriggerDescriptor trigger : table.triggers()) {
+                if (trigger.oid() == oid) {
+                    return Identity.on("trigger", null, trigger.name(), table);
+                }
+            }
+        }
+        return Identity.missing("trigger");
+    }
+
+    private Identity policy(long oid) {
+        for (TableDescriptor table : schema.tables()) {
+            for (PolicyDescriptor policy : table.rowSecurity().policies()) {
+                if (policy.oid() == oid) {
+                    return Identity.on("policy", null, policy.name(), table);
+                }
+            }
+        }
+        return Identity.missing("policy");
+    }
+
+    private Identity columnDefault(long oid) {
+        for (TableDescriptor table : schema.tables()) {
+            for (ColumnDescriptor column : table.visibleColumns()) {
+                if (ClassFamily.hasDefault(column)
+                        && Oids.columnDefault(table.oid(), column.id()) == oid) {
+                    return new Identity(
+                            "default value",
+                            null,
+                            null,
+                            "for " + relation(table.oid(), column.id()).text());
+                }
+            }
+        }
+        return Identity.missing("default value");
+    }
+
+    private static String qualified(String namespace, String name) {
+        return Identifiers.quote(List.of(namespace, name));
+    }
+
+    private static @Nullable String quoted(@Nullable String name) {
+        return name == null ? null : Identifiers.quote(name);
+    }
+}
