@@ -60,6 +60,25 @@ final class PartitionWritersTest {
     }
 
     @Test
+    void copyFiresEachTriggerOnceWhenAPartitionChangesUnderIt() {
+        admin.run(
+                "CREATE SEQUENCE firing; CREATE TABLE fired (n int, what text); "
+                        + "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+                        + "INSERT INTO fired VALUES (nextval('firing'), concat_ws(':', tg_name, tg_table_name, new.id));\nRETURN new;\nEND $$; "
+                        + "CREATE TRIGGER start BEFORE INSERT ON event EXECUTE FUNCTION note(); "
+                        + "CREATE TRIGGER pre BEFORE INSERT ON event FOR EACH ROW EXECUTE FUNCTION note(); "
+                        + "CREATE TRIGGER post AFTER INSERT ON event FOR EACH ROW EXECUTE FUNCTION note()");
+        admin.run("BEGIN; CREATE TABLE event_3 PARTITION OF event FOR VALUES IN (3)");
+        Promise<String> copy = writer.startCopy("COPY event FROM STDIN", "1\t1\n2\t3\n");
+        scenario.world.runFor(Duration.ofMillis(500));
+        assertThat(copy.peek()).isNull();
+        admin.run("COMMIT");
+        assertThat(scenario.promptly(copy)).isEmpty();
+        assertThat(admin.query("SELECT what FROM fired ORDER BY n"))
+                .isEqualTo("start:event pre:event_1:1 pre:event_3:2 post:event_1:1 post:event_3:2");
+    }
+
+    @Test
     void forwardedStatementsLockThePartitionsThatTheyWriteAndNoOthers() {
         scenario.moveLeaderTo(1);
         for (int round = 1; round <= 4; round++) {
