@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.RelOptCost;
+import org.apache.calcite.rel.PhysicalNode;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.metadata.DefaultRelMetadataProvider;
 import org.apache.calcite.rel.metadata.MetadataHandler;
@@ -58,6 +59,9 @@ public final class Metadata extends RelMetadataQuery {
 
     @Override
     public Double getRowCount(RelNode node) {
+        if (node instanceof PhysicalNode) {
+            return node.estimateRowCount(this);
+        }
         RelNode logical = Nodes.logical(node);
         Double count = rows.get(logical);
         if (count == null) {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.hep.HepRelVertex;
+import org.apache.calcite.plan.volcano.AbstractConverter;
 import org.apache.calcite.plan.volcano.RelSubset;
 import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelFieldCollation;
@@ -45,6 +46,7 @@ public final class Nodes {
             case RelSubset subset ->
                     logical(Check.present(subset.getOriginal(), "a set has a node"));
             case JoinBlock block -> block.written();
+            case AbstractConverter converter -> logical(converter.getInput());
             default -> node;
         };
     }

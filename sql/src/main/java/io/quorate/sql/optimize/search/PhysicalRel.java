@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class PhysicalRel extends QuorateRel implements PhysicalNode {
     static final Convention CONVENTION = new Convention.Impl("PHYSICAL", PhysicalRel.class);
 
+    /// A logical node with the same rows.
+    private final RelNode logical;
+
     private final PhysicalOperator operator;
     private final Requirement required;
     private @Nullable Cost cost;
@@ -36,6 +39,7 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
             PhysicalOperator operator,
             Requirement required) {
         super(sibling.getCluster(), traits, inputs, sibling.getRowType());
+        logical = sibling instanceof PhysicalRel physical ? physical.logical : sibling;
         this.operator = operator;
         this.required = required;
     }
@@ -100,6 +104,12 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
         RowGoal goal = Check.present(traits.getTrait(RowGoal.DEFINITION), "a row goal");
         Requirement requirement = new Requirement(collation.keys(), goal.fraction());
         return traits.getConvention() == CONVENTION ? of(this, operator, requirement) : null;
+    }
+
+    /// Calcite asks when it logs a plan.
+    @Override
+    public double estimateRowCount(RelMetadataQuery metadata) {
+        return metadata.getRowCount(logical);
     }
 
     @Override
