@@ -7,11 +7,16 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.WindowCall;
+import io.quorate.sql.algebra.WindowFrame;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.function.ResolvedWindow;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 
 /// Turns a query block into groups: first [#collect] what its expressions need, then make the
 /// relation, then [#regrouped] each expression over it.
@@ -29,6 +34,11 @@ public final class Grouping {
     // What the sets are made of, then the columns that those in every set determine.
     private final List<Expr> groups;
     private final int written;
+
+    /// The positions among `groups` of columns of a table with inheritors, by its primary key. Inheritors may repeat a key
+    /// with other values; a group then shows those of one row.
+    private final Map<List<Expr>, List<Integer>> inherited = new LinkedHashMap<>();
+
     private final List<AggregateCall> calls = new ArrayList<>();
     private final IdentityHashMap<AggregateCall, Integer> volatileCalls = new IdentityHashMap<>();
     private final List<List<Integer>> questions = new ArrayList<>();
@@ -73,10 +83,9 @@ public final class Grouping {
             return;
         }
         if (expr instanceof Expr.ColumnRef column) {
-            if (!isDetermined(column)) {
+            if (!addIfDetermined(column)) {
                 throw ungrouped(column, inside);
             }
-            groups.add(column);
             return;
         }
         if (expr instanceof Expr.Subquery subquery) {
@@ -131,22 +140,47 @@ public final class Grouping {
         return sets.stream().allMatch(set -> set.contains(expr));
     }
 
-    /// Whether the column's table has a primary key whose columns are in every set.
-    private boolean isDetermined(Expr.ColumnRef column) {
+    /// Adds the column to the groups if its table has a primary key whose columns are in every set.
+    private boolean addIfDetermined(Expr.ColumnRef column) {
         for (Scope.Table table : scope.tables()) {
             TableDescriptor descriptor = table.table();
             if (descriptor == null || descriptor.hasHiddenRowId() || !has(table, column)) {
                 continue;
             }
-            boolean all = true;
+            List<Expr> key = new ArrayList<>();
             for (int position : descriptor.positionsOf(descriptor.primary())) {
-                all &= isInEverySet(table.row().get(position).expr());
+                key.add(table.row().get(position).expr());
             }
-            if (all) {
+            if (key.stream().allMatch(this::isInEverySet)) {
+                if (!descriptor.isPartitioned()
+                        && !binding.context().schema().childrenOf(descriptor).isEmpty()) {
+                    inherited.computeIfAbsent(key, _ -> new ArrayList<>()).add(groups.size());
+                }
+                groups.add(column);
                 return true;
             }
         }
         return false;
+    }
+
+    /// Gives all rows with one key the same values of the [#inherited] columns, and makes those the groups.
+    private Rel withOneValuePerKey(Rel input, List<Expr> groupKeys) {
+        Rel rows = input;
+        for (Map.Entry<List<Expr>, List<Integer>> entry : inherited.entrySet()) {
+            List<WindowCall> firsts = new ArrayList<>();
+            for (int place : entry.getValue()) {
+                Expr column = groups.get(place);
+                groupKeys.set(
+                        place,
+                        new Expr.ColumnRef(rows.types().size() + firsts.size(), column.type()));
+                ResolvedWindow first =
+                        (ResolvedWindow)
+                                binding.functions().resolve("first_value", List.of(column.type()));
+                firsts.add(new WindowCall(first, List.of(column), null, WindowFrame.DEFAULT));
+            }
+            rows = new Rel.Window(rows, entry.getKey(), List.of(), firsts);
+        }
+        return rows;
     }
 
     private static boolean has(Scope.Table table, Expr.ColumnRef column) {
@@ -196,7 +230,9 @@ public final class Grouping {
             }
             positions.add(ofSet);
         }
-        SetFunctions keys = SetFunctions.expand(input, groups);
+        List<Expr> groupKeys = new ArrayList<>(groups);
+        Rel rows = withOneValuePerKey(input, groupKeys);
+        SetFunctions keys = SetFunctions.expand(rows, groupKeys);
         return new Rel.Aggregate(
                 keys.rel(),
                 keys.expressions(),
