@@ -208,6 +208,11 @@ class ForwardedAnswersTest {
             Placement placement,
             List<String> transcript) {
         int before = transcript.size();
+        // A leaf that is discarded may have seen rows that its transaction has deleted, and drawn
+        // values for them.
+        boolean mayLoseValues =
+                request.stream()
+                        .anyMatch(each -> each.startsWith("INSERT INTO child (parent, n) SELECT"));
         try {
             sql.pipeline(
                     request,
@@ -226,14 +231,15 @@ class ForwardedAnswersTest {
                             + error.detail()
                             + error.position());
             recover(sql);
-            if (placement == Placement.SCATTERED) {
-                // Values that were drawn for the statements after the error are lost.
-                int next = 10_000 * transcript.size();
-                sql.execute("DISCARD SEQUENCES");
-                sql.execute(
-                        "SELECT setval('child_id_seq', %d), setval('heap_id_seq', %d), setval('audit_id_seq', %d)"
-                                .formatted(next, next, next));
-            }
+            // Values that were drawn for the statements after the error are lost.
+            mayLoseValues |= placement == Placement.SCATTERED;
+        }
+        if (mayLoseValues) {
+            int next = 10_000 * transcript.size();
+            sql.execute("DISCARD SEQUENCES");
+            sql.execute(
+                    "SELECT setval('child_id_seq', %d), setval('heap_id_seq', %d), setval('audit_id_seq', %d)"
+                            .formatted(next, next, next));
         }
     }
 
