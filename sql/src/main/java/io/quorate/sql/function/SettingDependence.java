@@ -14,6 +14,9 @@ public final class SettingDependence {
     private static final int TEXT_CONCAT_ANY = 2003;
     private static final int ANY_CONCAT_TEXT = 2004;
 
+    /// It waits for a CPU slot of its session, and would hold up a region's scan.
+    private static final int CRYPT = 13644;
+
     private SettingDependence() {}
 
     /// The volatility of one call. `text || any` and its kin are declared stable, but PostgreSQL inlines them as casts
@@ -44,6 +47,7 @@ public final class SettingDependence {
         return declared == Volatility.IMMUTABLE
                 && functionOid != AGE_OF_TIMESTAMPTZ
                 && functionOid != PG_PARTITION_ROOT
+                && functionOid != CRYPT
                 && !castsToText(functionOid);
     }
 
