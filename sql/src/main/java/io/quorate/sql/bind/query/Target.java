@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.bind.scope.Binding;
@@ -20,6 +21,7 @@ import io.quorate.sql.parse.ast.TableExpression.TableAlias;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -68,11 +70,20 @@ public record Target(
     }
 
     /// A view whose INSTEAD OF trigger carries the change out; null if it has none for it.
-    static @Nullable Target ofTrigger(ViewDescriptor view, Verb verb) {
+    ///
+    /// @param outputs gives the columns of the view's query, which know their domains
+    static @Nullable Target ofTrigger(
+            ViewDescriptor view, Verb verb, Supplier<List<OutputColumn>> outputs) {
         if (!view.hasInsteadTrigger(TriggerDescriptor.Event.valueOf(verb.event))) {
             return null;
         }
-        TableDescriptor table = view.asTable();
+        TableDescriptor plain = view.asTable();
+        List<OutputColumn> declared = outputs.get();
+        List<ColumnDescriptor> columns = new ArrayList<>();
+        for (ColumnDescriptor column : plain.columns()) {
+            columns.add(column.withDomain(declared.get(columns.size()).declared().domain()));
+        }
+        TableDescriptor table = plain.withColumns(columns, plain.nextColumnId());
         return new Target(
                 table, view, of(table, null).columns(), List.of(), List.of(), 0, false, null);
     }

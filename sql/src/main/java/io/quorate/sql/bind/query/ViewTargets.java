@@ -4,9 +4,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SetFunctions;
@@ -47,7 +50,8 @@ public final class ViewTargets {
     }
 
     private Found find(ViewDescriptor view, Target.@Nullable Verb verb, int position) {
-        Target triggered = verb == null ? null : Target.ofTrigger(view, verb);
+        Target triggered =
+                verb == null ? null : Target.ofTrigger(view, verb, () -> outputsOf(view, position));
         if (triggered != null) {
             return new Found(triggered, null, "");
         }
@@ -83,6 +87,20 @@ public final class ViewTargets {
             }
         }
         return Found.refused(view, "Views that do not select from a single table or view");
+    }
+
+    /// Bound apart from the statement, which needs no privileges or locks for a query that it does not run.
+    private List<OutputColumn> outputsOf(ViewDescriptor view, int position) {
+        Binding apart =
+                new Binding(
+                        binding.functions(),
+                        binding.context(),
+                        new ParameterTypes(List.of()),
+                        OpenLiterals.none());
+        Query query = (Query) Parser.parseStatement(view.query().sql());
+        return new QueryBinder(apart.ofView(view, position))
+                .bind(query, Scope.empty(new Closure(), List.of()), true)
+                .columns();
     }
 
     private static @Nullable String shapeThatRefuses(Query query) {

@@ -154,8 +154,7 @@ final class RoutineStatements {
         String log = " EXECUTE FUNCTION audit.log()";
         String timing = random.oneOf("BEFORE ", "AFTER ");
         if (table.kind() == Table.Kind.VIEW) {
-            // In Quorate a view's column has the base type of its domain, so nothing checks NEW.
-            return random.in100(70) && (event.equals("DELETE") || !table.hasDomain())
+            return random.in100(70)
                     ? "CREATE " + head + "INSTEAD OF " + event + on + " FOR EACH ROW" + log
                     : "CREATE " + head + timing + events + on + log;
         }

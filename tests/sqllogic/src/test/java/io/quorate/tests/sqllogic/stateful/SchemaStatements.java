@@ -36,8 +36,7 @@ final class SchemaStatements {
                         List.of(),
                         List.of(),
                         false,
-                        "",
-                        false);
+                        "");
         List<String> elements = new ArrayList<>(List.of("id int"));
         for (String column : List.of("a", "b", "c")) {
             Family family = Family.any(random);

@@ -20,8 +20,7 @@ record Table(
         List<String> constraints,
         List<String> triggers,
         boolean hasDeferrableKey,
-        String parent,
-        boolean hasDomain) {
+        String parent) {
     enum Kind {
         PLAIN,
         PARTITIONED,
@@ -48,8 +47,7 @@ record Table(
               (SELECT string_agg(tgname, ';' ORDER BY tgname) FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal),
               EXISTS (SELECT FROM pg_index WHERE NOT indimmediate AND (indrelid = c.oid OR relkind <> 'r')),
               (SELECT p.relnamespace::regnamespace || '.' || p.relname
-                FROM pg_inherits JOIN pg_class p ON p.oid = inhparent WHERE inhrelid = c.oid AND inhseqno = 1),
-              EXISTS (SELECT FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = c.oid AND typtype = 'd')
+                FROM pg_inherits JOIN pg_class p ON p.oid = inhparent WHERE inhrelid = c.oid AND inhseqno = 1)
             FROM pg_class c WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v') AND relnamespace <> 'audit'::regnamespace
             ORDER BY 1
             """;
@@ -79,8 +77,7 @@ record Table(
                                 list(fields[5]),
                                 list(fields[6]),
                                 fields[7].equals("t"),
-                                String.join("", list(fields[8])),
-                                fields[9].equals("t")));
+                                String.join("", list(fields[8]))));
             }
         }
         return tables;
