@@ -59,7 +59,7 @@ class DefaultMethodsTest {
                 }
             }
         }
-        assertThat(wrappers).contains("PendingWrites", "ClusterEnv");
+        assertThat(wrappers).contains("SeveralChanges", "ClusterEnv");
         assertThat(dropped).isEmpty();
     }
 
