@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,8 @@ public record IndexDescriptor(
         List<Integer> includedIds,
         List<ColumnOrder> orders,
         State state,
-        boolean nullsNotDistinct) {
+        boolean nullsNotDistinct,
+        List<IndexAttribute> attributes) {
     /// The first that knows NULLS NOT DISTINCT.
     public static final int NULLS_CLUSTER_VERSION = 3;
 
@@ -87,13 +89,15 @@ public record IndexDescriptor(
                 List.of(),
                 Collections.nCopies(columnIds.size(), ColumnOrder.ASCENDING),
                 State.VALID,
-                false);
+                false,
+                List.of());
     }
 
     public IndexDescriptor {
         columnIds = List.copyOf(columnIds);
         includedIds = List.copyOf(includedIds);
         orders = List.copyOf(orders);
+        attributes = List.copyOf(attributes);
         Check.that(orders.size() == columnIds.size(), "each index column has an order");
     }
 
@@ -137,6 +141,30 @@ public record IndexDescriptor(
 
     public IndexDescriptor withNullsNotDistinct(boolean areEqual) {
         return RecordCopy.of(this).set(IndexDescriptor::nullsNotDistinct).to(areEqual).build();
+    }
+
+    /// With this attribute in place of any of its kind.
+    public IndexDescriptor with(IndexAttribute attribute) {
+        List<IndexAttribute> all = new ArrayList<>(attributes);
+        all.removeIf(attribute.getClass()::isInstance);
+        all.add(attribute);
+        all.sort(Comparator.comparing(each -> each.getClass().getName()));
+        return RecordCopy.of(this).set(IndexDescriptor::attributes).to(all).build();
+    }
+
+    public <A extends IndexAttribute> @Nullable A attribute(Class<A> kind) {
+        for (int i = 0; i < attributes.size(); i++) {
+            if (kind.isInstance(attributes.get(i))) {
+                return kind.cast(attributes.get(i));
+            }
+        }
+        return null;
+    }
+
+    /// Whether a row has at most one entry, and entries sort by the values of the columns. Only such an index serves
+    /// key ranges, an order or a constraint.
+    public boolean isOrdered() {
+        return attribute(IndexAttribute.Inverted.class) == null;
     }
 
     public static QuorateException clusterTooOld() {

@@ -90,6 +90,9 @@ public final class DescriptorCodec {
 
     private static final int NULLS_NOT_DISTINCT = 2;
 
+    /// A list of attributes ends the index. Set from cluster version 3 on.
+    private static final int HAS_ATTRIBUTES = 4;
+
     /// Bits that say what a user's type is.
     private static final int IS_ARRAY = 1;
 
@@ -441,7 +444,8 @@ public final class DescriptorCodec {
         out.putString(index.name());
         out.putByte(
                 (index.unique() ? UNIQUE : 0)
-                        | (index.nullsNotDistinct() ? NULLS_NOT_DISTINCT : 0));
+                        | (index.nullsNotDistinct() ? NULLS_NOT_DISTINCT : 0)
+                        | (index.attributes().isEmpty() ? 0 : HAS_ATTRIBUTES));
         out.putBoolean(index.primary());
         writeList(index.columnIds(), out, (id, to) -> to.putVarInt(id));
         writeOptional(index.constraint() == null ? null : ByteSlice.utf8(index.constraint()), out);
@@ -457,6 +461,9 @@ public final class DescriptorCodec {
                     case WRITE_ONLY -> 2;
                     case DROPPING -> 3;
                 });
+        if (!index.attributes().isEmpty()) {
+            writeList(index.attributes(), out, IndexAttributeCodec::write);
+        }
     }
 
     private static IndexDescriptor readIndex(ByteReader in, int version) {
@@ -484,7 +491,10 @@ public final class DescriptorCodec {
                 version < INCLUDED_SINCE ? List.of() : readList(in, ByteReader::getVarInt),
                 readOrders(in, version, columnIds.size()),
                 readState(in, version),
-                (flags & NULLS_NOT_DISTINCT) != 0);
+                (flags & NULLS_NOT_DISTINCT) != 0,
+                (flags & HAS_ATTRIBUTES) == 0
+                        ? List.of()
+                        : readList(in, IndexAttributeCodec::read));
     }
 
     private static IndexDescriptor.State readState(ByteReader in, int version) {

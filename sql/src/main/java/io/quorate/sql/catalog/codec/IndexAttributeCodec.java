@@ -1,0 +1,55 @@
+package io.quorate.sql.catalog.codec;
+
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.IndexAttribute;
+import io.quorate.sql.catalog.IndexAttribute.ColumnClass;
+import java.util.List;
+
+/// An index attribute as a tag and its fields. An unknown tag is an error: no attribute is safe to ignore.
+final class IndexAttributeCodec {
+    private static final int INVERTED = 1;
+
+    private IndexAttributeCodec() {}
+
+    static void write(IndexAttribute attribute, ByteWriter out) {
+        switch (attribute) {
+            case IndexAttribute.Inverted inverted -> {
+                out.putByte(INVERTED);
+                out.putString(inverted.method());
+                DescriptorCodec.writeList(inverted.classes(), out, IndexAttributeCodec::writeClass);
+                writeStrings(inverted.options(), out);
+            }
+        }
+    }
+
+    static IndexAttribute read(ByteReader in) {
+        int tag = in.getByte();
+        return switch (tag) {
+            case INVERTED ->
+                    new IndexAttribute.Inverted(
+                            in.getString(),
+                            DescriptorCodec.readList(in, IndexAttributeCodec::readClass),
+                            readStrings(in));
+            default -> throw new CorruptBytes("index attribute " + tag);
+        };
+    }
+
+    private static void writeClass(ColumnClass columnClass, ByteWriter out) {
+        out.putString(columnClass.name());
+        writeStrings(columnClass.options(), out);
+    }
+
+    private static ColumnClass readClass(ByteReader in) {
+        return new ColumnClass(in.getString(), readStrings(in));
+    }
+
+    private static void writeStrings(List<String> strings, ByteWriter out) {
+        DescriptorCodec.writeList(strings, out, (each, to) -> to.putString(each));
+    }
+
+    private static List<String> readStrings(ByteReader in) {
+        return DescriptorCodec.readList(in, ByteReader::getString);
+    }
+}

@@ -1,0 +1,40 @@
+package io.quorate.sql.inverted.opclass;
+
+import io.quorate.sql.inverted.OperatorClass;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Every operator class of inverted indexes, whether or not its extension is installed.
+public final class OperatorClasses {
+    private static final List<OperatorClass> ALL = register();
+
+    private static final Map<List<String>, OperatorClass> BY_NAME =
+            ALL.stream()
+                    .collect(
+                            Collectors.toUnmodifiableMap(
+                                    each -> List.of(each.method(), each.name()), each -> each));
+
+    private OperatorClasses() {}
+
+    private static List<OperatorClass> register() {
+        List<OperatorClass> all = new ArrayList<>();
+        // Arrays, jsonb and btree_gin.
+
+        // Text search.
+
+        // pg_trgm and hstore.
+
+        return List.copyOf(all);
+    }
+
+    public static List<OperatorClass> all() {
+        return ALL;
+    }
+
+    public static @Nullable OperatorClass named(String method, String name) {
+        return BY_NAME.get(List.of(method, name));
+    }
+}
