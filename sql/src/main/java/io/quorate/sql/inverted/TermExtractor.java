@@ -1,9 +1,9 @@
 package io.quorate.sql.inverted;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.type.SqlType;
 import java.util.function.Consumer;
-import io.quorate.common.bytes.ByteSlice;
 import org.jspecify.annotations.Nullable;
 
 /// The behaviour of an operator class. Stateless.

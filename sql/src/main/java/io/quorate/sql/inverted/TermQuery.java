@@ -17,22 +17,58 @@ public sealed interface TermQuery {
     TermQuery NONE = new None();
 
     /// Every row, also one without entries: the table has to be scanned.
-    record All() implements TermQuery {}
+    record All() implements TermQuery {
+        @Override
+        public boolean matches(NavigableSet<ByteSlice> terms) {
+            return true;
+        }
+    }
 
-    record None() implements TermQuery {}
+    record None() implements TermQuery {
+        @Override
+        public boolean matches(NavigableSet<ByteSlice> terms) {
+            return false;
+        }
+    }
 
     /// The row has this term.
-    record Term(ByteSlice term) implements TermQuery {}
+    record Term(ByteSlice term) implements TermQuery {
+        @Override
+        public boolean matches(NavigableSet<ByteSlice> terms) {
+            return terms.contains(term);
+        }
+    }
 
     /// The row has a term in `[from, to)`, in unsigned order. Null is no upper bound.
-    record Range(ByteSlice from, @Nullable ByteSlice to) implements TermQuery {}
+    record Range(ByteSlice from, @Nullable ByteSlice to) implements TermQuery {
+        @Override
+        public boolean matches(NavigableSet<ByteSlice> terms) {
+            ByteSlice first = terms.ceiling(from);
+            return first != null && (to == null || first.compareTo(to) < 0);
+        }
+    }
 
-    record And(List<TermQuery> children) implements TermQuery {}
+    record And(List<TermQuery> children) implements TermQuery {
+        @Override
+        public boolean matches(NavigableSet<ByteSlice> terms) {
+            return children.stream().allMatch(child -> child.matches(terms));
+        }
+    }
 
-    record Or(List<TermQuery> children) implements TermQuery {}
+    record Or(List<TermQuery> children) implements TermQuery {
+        @Override
+        public boolean matches(NavigableSet<ByteSlice> terms) {
+            return children.stream().anyMatch(child -> child.matches(terms));
+        }
+    }
 
     /// At least `count` of the children match, where `1 < count < children.size()`.
-    record AtLeast(int count, List<TermQuery> children) implements TermQuery {}
+    record AtLeast(int count, List<TermQuery> children) implements TermQuery {
+        @Override
+        public boolean matches(NavigableSet<ByteSlice> terms) {
+            return children.stream().filter(child -> child.matches(terms)).count() >= count;
+        }
+    }
 
     static TermQuery term(ByteSlice term) {
         return new Term(term);
@@ -103,21 +139,5 @@ public sealed interface TermQuery {
     }
 
     /// Whether a row with these terms matches.
-    default boolean matches(NavigableSet<ByteSlice> terms) {
-        return switch (this) {
-            case All all -> true;
-            case None none -> false;
-            case Term term -> terms.contains(term.term());
-            case Range range -> {
-                ByteSlice first = terms.ceiling(range.from());
-                ByteSlice to = range.to();
-                yield first != null && (to == null || first.compareTo(to) < 0);
-            }
-            case And and -> and.children().stream().allMatch(child -> child.matches(terms));
-            case Or or -> or.children().stream().anyMatch(child -> child.matches(terms));
-            case AtLeast some ->
-                    some.children().stream().filter(child -> child.matches(terms)).count()
-                            >= some.count();
-        };
-    }
+    boolean matches(NavigableSet<ByteSlice> terms);
 }
