@@ -14,6 +14,7 @@ import io.quorate.sql.api.BackupService;
 import io.quorate.sql.backup.RestoreState.Phase;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -136,6 +137,12 @@ final class Restores {
                             .flatMap(each -> each.indexes().stream())
                             .anyMatch(IndexDescriptor::nullsNotDistinct)) {
                 throw IndexDescriptor.clusterTooOld();
+            }
+            if (env.clusterVersion() < IndexAttribute.CLUSTER_VERSION
+                    && restored.tables().stream()
+                            .flatMap(each -> each.indexes().stream())
+                            .anyMatch(each -> !each.attributes().isEmpty())) {
+                throw IndexAttribute.clusterTooOld();
             }
             if (env.clusterVersion() < RoutineDescriptor.CLUSTER_VERSION
                     && restored.scopes().values().stream()

@@ -46,6 +46,7 @@ public enum AvailableExtension {
                     "citext_ge",
                     "citext_smaller",
                     "citext_larger")),
+    BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN", Set.of()),
     /// Its view and function work without it; monitoring tools look for it all the same.
     PG_STAT_STATEMENTS(
             "pg_stat_statements",

@@ -1,5 +1,7 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import java.util.List;
 
 /// An optional part of an [IndexDescriptor], which has at most one of each kind. Attributes refer to index columns by
@@ -7,6 +9,18 @@ import java.util.List;
 public sealed interface IndexAttribute {
     /// The first that stores attributes.
     int CLUSTER_VERSION = 3;
+
+    static QuorateException clusterTooOld() {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "this kind of index needs cluster version " + CLUSTER_VERSION)
+                .withHint("Upgrade all nodes first.");
+    }
+
+    /// Without what has no effect on the entries.
+    default IndexAttribute withoutOptions() {
+        return this;
+    }
 
     /// The index is inverted: it has an entry for each term of each column.
     ///
@@ -18,6 +32,14 @@ public sealed interface IndexAttribute {
         public Inverted {
             classes = List.copyOf(classes);
             options = List.copyOf(options);
+        }
+
+        @Override
+        public Inverted withoutOptions() {
+            return new Inverted(
+                    method,
+                    classes.stream().map(each -> new ColumnClass(each.name(), List.of())).toList(),
+                    List.of());
         }
     }
 

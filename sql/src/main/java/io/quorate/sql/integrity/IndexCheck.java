@@ -13,7 +13,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/// Compares a secondary index with its table. Every row's entry is looked up, and then the entries are
+/// Compares a secondary index with its table. Every row's entries are looked up, and then the entries are
 /// counted. Entries are traced back to their rows only if there are too many.
 final class IndexCheck {
     private final CheckedRows table;
@@ -32,11 +32,11 @@ final class IndexCheck {
     }
 
     void expectEntry(CheckedRows.Row row, Lookups lookups) {
-        if (!rows.isIn(index, row.values())) {
-            return;
-        }
+        rows.entries(index, row.values(), row.key()).forEach(entry -> expect(entry, row, lookups));
+    }
+
+    private void expect(TableRows.IndexEntry entry, CheckedRows.Row row, Lookups lookups) {
         expectedEntries++;
-        TableRows.IndexEntry entry = rows.entry(index, row.values(), row.key());
         lookups.add(
                 entry.key(),
                 row.storedBytes(),
@@ -68,11 +68,7 @@ final class IndexCheck {
                 Cancellation.step();
                 if (!isBackedByRow(entry.key(), entry.value())) {
                     throw corrupt("has a dangling entry")
-                            .withDetail(
-                                    "Key "
-                                            + table.describe(
-                                                    positions, decode(entry.key(), entry.value()))
-                                            + ".");
+                            .withDetail("Key " + describe(entry) + ".");
                 }
             }
         }
@@ -129,10 +125,15 @@ final class IndexCheck {
             return false;
         }
         @Nullable Object[] row = table.read(rowKey, stored).values();
-        TableRows.IndexEntry expected = rows.entry(index, row, rowKey);
-        return rows.isIn(index, row)
-                && expected.key().equals(key)
-                && expected.value().equals(value);
+        return rows.entries(index, row, rowKey).stream()
+                .anyMatch(expected -> expected.key().equals(key) && expected.value().equals(value));
+    }
+
+    /// A term does not tell the value that it came from.
+    private String describe(KeyValue entry) {
+        return index.isOrdered()
+                ? table.describe(positions, decode(entry.key(), entry.value()))
+                : CheckedRows.hex(entry.key());
     }
 
     private @Nullable Object[] decode(ByteSlice key, ByteSlice value) {

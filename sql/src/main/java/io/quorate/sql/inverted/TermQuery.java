@@ -16,6 +16,9 @@ public sealed interface TermQuery {
     TermQuery ALL = new All();
     TermQuery NONE = new None();
 
+    /// About what a node with a short term takes on the heap.
+    long NODE_BYTES = 128;
+
     /// Every row, also one without entries: the table has to be scanned.
     record All() implements TermQuery {
         @Override

@@ -1,15 +1,37 @@
 package io.quorate.sql.row;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.ErrorObject;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.inverted.opclass.OperatorClasses;
+import java.util.ArrayList;
 import java.util.List;
 
-/// The operator classes of an index.
+/// The terms of one value in an inverted index: distinct, sorted, and within the limits.
 public final class IndexTerms {
-    private IndexTerms() {}
+    public static final int TERM_BYTES_MAX = 2_712;
+    public static final int TERMS_MAX = 250_000;
+
+    /// What a term and its entry take on the heap, besides their bytes.
+    private static final long OVERHEAD_BYTES = 160;
+
+    private final IndexDescriptor index;
+    private final int referenceBytes;
+    private final List<ByteSlice> terms = new ArrayList<>();
+    private long heapBytes;
+
+    /// @param referenceBytes the length of the row's key, which each entry repeats
+    IndexTerms(IndexDescriptor index, int referenceBytes) {
+        this.index = index;
+        this.referenceBytes = referenceBytes;
+    }
 
     /// One for each column; none for an ordered index.
     public static List<OperatorClass> classesOf(IndexDescriptor index) {
@@ -17,11 +39,71 @@ public final class IndexTerms {
         if (inverted == null) {
             return List.of();
         }
-        return inverted.classes().stream()
-                .map(each ->
-                        Check.present(
-                                OperatorClasses.named(inverted.method(), each.name()),
-                                "a stored operator class exists"))
-                .toList();
+        List<OperatorClass> classes = new ArrayList<>(inverted.classes().size());
+        for (IndexAttribute.ColumnClass each : inverted.classes()) {
+            classes.add(
+                    Check.present(
+                            OperatorClasses.named(inverted.method(), each.name()),
+                            "a stored operator class exists"));
+        }
+        return classes;
+    }
+
+    /// Whether an error says that a value has too many or too long terms for the index.
+    public static boolean isBeyondLimits(QuorateException error, IndexDescriptor index) {
+        return error.code() == ErrorCode.PROGRAM_LIMIT_EXCEEDED
+                && objectOf(index).equals(error.object());
+    }
+
+    private static ErrorObject objectOf(IndexDescriptor index) {
+        return new ErrorObject(null, null, null, null, index.name());
+    }
+
+    void add(ByteSlice term) {
+        Cancellation.step();
+        if (term.length() > TERM_BYTES_MAX) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "index term size %d exceeds maximum %d for index \"%s\""
+                                    .formatted(term.length(), TERM_BYTES_MAX, index.name()))
+                    .withObject(objectOf(index));
+        }
+        terms.add(term);
+        heapBytes += heapBytesOf(term);
+        if (heapBytes >= StatementMemory.LARGE_BYTES) {
+            StatementMemory.need(heapBytes);
+        }
+        // Repeated terms do not count, so they must not pile up either.
+        if (terms.size() > TERMS_MAX + TERMS_MAX / 4) {
+            distinct();
+        }
+    }
+
+    List<ByteSlice> distinct() {
+        terms.sort(null);
+        int count = 0;
+        for (int i = 0; i < terms.size(); i++) {
+            ByteSlice term = terms.get(i);
+            if (count == 0 || !term.equals(terms.get(count - 1))) {
+                terms.set(count++, term);
+            } else {
+                heapBytes -= heapBytesOf(term);
+            }
+        }
+        terms.subList(count, terms.size()).clear();
+        if (count > TERMS_MAX) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "value has more than %d distinct terms for index \"%s\""
+                                    .formatted(TERMS_MAX, index.name()))
+                    .withHint(
+                            "Index a part of the value, or leave such rows out with a partial index.")
+                    .withObject(objectOf(index));
+        }
+        return terms;
+    }
+
+    private long heapBytesOf(ByteSlice term) {
+        return OVERHEAD_BYTES + 2L * term.length() + referenceBytes;
     }
 }

@@ -50,7 +50,8 @@ public final class KeyText {
         if (!index.primary()) {
             text.append('@').append(index.name());
         }
-        List<ColumnDescriptor> columns = owner.table().columnsOf(index);
+        List<ColumnDescriptor> columns =
+                index.isOrdered() ? owner.table().columnsOf(index) : List.of();
         ByteSlice rest = Keys.withoutPrefix(key);
         for (int i = 0; i < columns.size() && !rest.isEmpty(); i++) {
             ByteReader in = new ByteReader(rest);

@@ -14,6 +14,8 @@ import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.tso.api.Timestamp;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +97,15 @@ public final class TableRows {
     }
 
     /// An entry of an index other than the primary one.
-    public record IndexEntry(ByteSlice key, ByteSlice value, boolean mustBeUnique) {}
+    public record IndexEntry(ByteSlice key, ByteSlice value, boolean mustBeUnique) {
+        private static final Comparator<IndexEntry> BY_KEY = Comparator.comparing(IndexEntry::key);
+
+        /// The entry that has this one's key, among entries in key order.
+        public @Nullable IndexEntry withSameKeyIn(List<IndexEntry> entries) {
+            int position = Collections.binarySearch(entries, this, BY_KEY);
+            return position < 0 ? null : entries.get(position);
+        }
+    }
 
     /// The key of a row of a table with a primary key, whose columns are not null.
     public ByteSlice rowKey(@Nullable Object[] row) {
@@ -172,7 +182,41 @@ public final class TableRows {
         return !index.isPartial() || Boolean.TRUE.equals(row[positionById[index.predicateId()]]);
     }
 
-    /// The entry of a row in an index, which holds it.
+    /// The entries of a row in a secondary index, in key order. Throws 54000 for a value beyond the limits of
+    /// [IndexTerms].
+    public List<IndexEntry> entries(
+            IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
+        return isIn(index, row)
+                ? IndexMethod.of(index).entries(this, index, row, rowKey)
+                : List.of();
+    }
+
+    /// Whether two versions of a row share the very objects that an index looks at, so that its entries need not be
+    /// compared.
+    public boolean sharesValues(
+            IndexDescriptor index, @Nullable Object[] one, @Nullable Object[] other) {
+        return isIn(index, one) == isIn(index, other)
+                && sharesValues(index.columnIds(), one, other)
+                && sharesValues(index.includedIds(), one, other);
+    }
+
+    private boolean sharesValues(
+            List<Integer> columnIds, @Nullable Object[] one, @Nullable Object[] other) {
+        for (int i = 0; i < columnIds.size(); i++) {
+            int position = positionById[columnIds.get(i)];
+            if (one[position] != other[position]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// The value of an index's column, counted from 0.
+    @Nullable Object valueOf(IndexDescriptor index, int column, @Nullable Object[] row) {
+        return row[positionById[index.columnIds().get(column)]];
+    }
+
+    /// The entry of a row in an ordered index, which holds it.
     public IndexEntry entry(IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
         ByteWriter out = Keys.indexPrefix(table, index);
         boolean hasNull = false;
@@ -211,6 +255,13 @@ public final class TableRows {
 
     /// The key of the row that an index entry stands for.
     public ByteSlice rowKeyOf(IndexDescriptor index, ByteSlice entryKey, ByteSlice entryValue) {
+        ByteWriter out = Keys.indexPrefix(table, table.primary());
+        out.putRaw(IndexMethod.of(index).referenceOf(this, index, entryKey, entryValue));
+        return out.toSlice();
+    }
+
+    /// For an ordered index.
+    ByteSlice referenceOf(IndexDescriptor index, ByteSlice entryKey, ByteSlice entryValue) {
         ByteSlice reference = readReference(index, new ByteReader(entryValue));
         if (reference.isEmpty()) {
             ByteSlice parts = Keys.withoutPrefix(entryKey);
@@ -220,9 +271,7 @@ public final class TableRows {
             }
             reference = in.getRaw(in.remaining());
         }
-        ByteWriter out = Keys.indexPrefix(table, table.primary());
-        out.putRaw(reference);
-        return out.toSlice();
+        return reference;
     }
 
     /// The reference in an entry's value, empty where the key has it; included columns follow.
@@ -244,7 +293,7 @@ public final class TableRows {
                 return false;
             }
         }
-        return true;
+        return index.isOrdered();
     }
 
     /// A row with the values of the index's own columns alone: to be kept, for rows may be long.
@@ -263,7 +312,7 @@ public final class TableRows {
                 return false;
             }
         }
-        return true;
+        return index.isOrdered();
     }
 
     private boolean isInEntry(IndexDescriptor index, int position) {

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In a term, 0x00 is written as 0x00 0xff, and 0x00 0x01 ends it. So keys sort by column, term and row key.
 public final class TermKeys {
+    /// The value of every entry: its version.
+    static final ByteSlice VALUE = ByteSlice.of(1);
+
     private static final int TERM_OFFSET = Keys.INDEX_PREFIX_BYTES + 1;
     private static final int ESCAPED_ZERO = 0xff;
     private static final int END = 0x01;

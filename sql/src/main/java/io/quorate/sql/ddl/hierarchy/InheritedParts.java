@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DefaultNames;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
@@ -213,6 +214,7 @@ final class InheritedParts {
                 index.isPartial(),
                 index.orders(),
                 index.nullsNotDistinct(),
+                index.attributes().stream().map(IndexAttribute::withoutOptions).toList(),
                 Stream.concat(table.columnsOf(index).stream(), predicate)
                         .map(column ->
                                 List.of(

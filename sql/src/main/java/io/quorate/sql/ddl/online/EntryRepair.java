@@ -8,11 +8,12 @@ import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Adds the entries of rows that the backfill could not load because a writer had touched their keys. Each batch is one
 /// optimistic transaction that reads the rows again and writes the entries that are missing.
@@ -22,13 +23,16 @@ import java.util.TreeMap;
 final class EntryRepair {
     private static final int BATCH_ROWS_MAX = 64;
 
+    /// A batch takes no further row once it has this many.
+    private static final int BATCH_ENTRIES_MAX = 4_096;
+
     /// A batch holds prewrite locks while it waits, so it gives up almost at once: before the deadlock
     /// detector hears of it, which might choose the writer as the victim.
     private static final long LOCK_TIMEOUT_MILLIS = 10;
 
     private final SchemaManager schemas;
     private final IndexedRows rows;
-    private final Deque<ByteSlice> rowKeys = new ArrayDeque<>();
+    private final Set<ByteSlice> rowKeys = new LinkedHashSet<>();
     private int batchRows = BATCH_ROWS_MAX;
 
     private record Wanted(IndexEntry entry, ByteSlice rowKey, ByteSlice rowValue) {}
@@ -58,9 +62,15 @@ final class EntryRepair {
                 batchRows = Math.max(1, batch.size() / 4);
                 return true;
             }
-            writeMissing(transaction, wanted(stored));
+            Map<ByteSlice, Wanted> wanted = new TreeMap<>();
+            int taken = 0;
+            while (taken < batch.size() && wanted.size() < BATCH_ENTRIES_MAX) {
+                ByteSlice key = batch.get(taken++);
+                addWanted(key, stored.get(key), wanted);
+            }
+            writeMissing(transaction, wanted);
             transaction.commit(Timestamp.MAX);
-            batch.forEach(_ -> rowKeys.removeFirst());
+            batch.subList(0, taken).forEach(rowKeys::remove);
             batchRows = Math.min(BATCH_ROWS_MAX, 2 * batchRows);
             return true;
         } catch (QuorateException error) {
@@ -81,15 +91,17 @@ final class EntryRepair {
         }
     }
 
-    private Map<ByteSlice, Wanted> wanted(Map<ByteSlice, ByteSlice> stored) {
-        Map<ByteSlice, Wanted> wanted = new TreeMap<>();
-        stored.forEach((key, value) -> {
-            IndexEntry entry = rows.entryOf(key, value);
-            if (entry != null && wanted.put(entry.key(), new Wanted(entry, key, value)) != null) {
+    /// @param value null if the row is gone
+    private void addWanted(
+            ByteSlice key, @Nullable ByteSlice value, Map<ByteSlice, Wanted> wanted) {
+        if (value == null) {
+            return;
+        }
+        for (IndexEntry entry : rows.entriesOf(key, value)) {
+            if (wanted.put(entry.key(), new Wanted(entry, key, value)) != null) {
                 throw rows.duplicate(key, value);
             }
-        });
-        return wanted;
+        }
     }
 
     /// Entries are never stale, so one that names another row proves a duplicate in this snapshot.

@@ -8,6 +8,7 @@ import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +27,8 @@ final class IndexedRows {
         errors = new Backfill(session);
     }
 
-    /// Null if a partial index leaves the row out.
-    @Nullable IndexEntry entryOf(ByteSlice rowKey, ByteSlice rowValue) {
-        @Nullable Object[] row = decode(rowKey, rowValue);
-        return rows.isIn(index, row) ? rows.entry(index, row, rowKey) : null;
+    List<IndexEntry> entriesOf(ByteSlice rowKey, ByteSlice rowValue) {
+        return rows.entries(index, decode(rowKey, rowValue), rowKey);
     }
 
     ByteSlice rowKeyOf(ByteSlice entryKey, ByteSlice entryValue) {

@@ -16,6 +16,7 @@ import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the missing entries to an index that all writers maintain, in a few batches with a checkpoint after each.
@@ -82,7 +83,7 @@ final class OnlineBackfill implements AutoCloseable {
     }
 
     long rowsDone() {
-        return rowsDone - repair.rowsLeft();
+        return Math.max(0, rowsDone - repair.rowsLeft());
     }
 
     /// Takes the next step. Throws UNIQUE_VIOLATION for a duplicate.
@@ -121,6 +122,7 @@ final class OnlineBackfill implements AutoCloseable {
         private final LoadPage.Builder page = new LoadPage.Builder();
         private JobRecord begun = JobRecord.begun(0);
         private JobRecord reached = begun;
+        private long entriesLeft;
 
         void scan() {
             begun = JobRecord.read(snapshot, indexOid);
@@ -139,11 +141,11 @@ final class OnlineBackfill implements AutoCloseable {
                 KeyValue row = cursor.next();
                 for (; row != null && count < batchRows; row = cursor.next()) {
                     Cancellation.step();
-                    IndexEntry entry = rows.entryOf(row.key(), row.value());
-                    if (entry == null) {
+                    List<IndexEntry> ofRow = rows.entriesOf(row.key(), row.value());
+                    ofRow.forEach(entry -> entries.add(entry.key(), entry.value()));
+                    entriesLeft += ofRow.size();
+                    if (ofRow.isEmpty()) {
                         rowsDone++;
-                    } else {
-                        entries.add(entry.key(), entry.value());
                     }
                     count++;
                 }
@@ -173,7 +175,9 @@ final class OnlineBackfill implements AutoCloseable {
             for (KeyValue refused : schemas.loader().backfill(full, snapshot.readTimestamp())) {
                 repair.add(rows.rowKeyOf(refused.key(), refused.value()));
             }
-            rowsDone += count;
+            // A page has parts of many rows, so it counts as its share of the batch.
+            rowsDone += (reached.rowsDone() - rowsDone) * count / entriesLeft;
+            entriesLeft -= count;
             return true;
         }
 

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -360,6 +361,12 @@ public final class SchemaTransaction {
         }
     }
 
+    public void requireIndexAttributes() {
+        if (manager.env().clusterVersion() < IndexAttribute.CLUSTER_VERSION) {
+            throw IndexAttribute.clusterTooOld();
+        }
+    }
+
     /// Whether descriptors may have an [Inheritance].
     public boolean allowsInheritance() {
         return manager.env().clusterVersion() >= Inheritance.CLUSTER_VERSION;
@@ -526,6 +533,9 @@ public final class SchemaTransaction {
     }
 
     public void put(TableDescriptor table) {
+        if (table.indexes().stream().anyMatch(index -> !index.attributes().isEmpty())) {
+            requireIndexAttributes();
+        }
         TableDescriptor stored = table.withBlockedIn(0);
         if (temporary.has(table)) {
             temporary.change(objects -> objects.with(stored));

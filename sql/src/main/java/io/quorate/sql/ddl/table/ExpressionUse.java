@@ -2,7 +2,9 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.InstalledClasses;
 import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -13,7 +15,9 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.trigger.TriggerStore;
+import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.stored.Dependencies;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -96,6 +100,7 @@ public record ExpressionUse(
                                                                         .without(policy.oid())))));
             }
             for (IndexDescriptor index : table.secondary()) {
+                operatorClasses(table, index);
                 for (ColumnDescriptor column : table.columns()) {
                     if (column.isHidden() && index.isAbout(column.id())) {
                         add(
@@ -120,6 +125,27 @@ public record ExpressionUse(
                 for (String key : table.partitioning().allKeys()) {
                     add(table.oid(), owner, key, List.of(), () -> refuse("a partition key"));
                 }
+            }
+        }
+
+        /// An index needs the extensions of its operator classes.
+        private void operatorClasses(TableDescriptor table, IndexDescriptor index) {
+            Set<Dependencies.Target> extensions = new HashSet<>();
+            for (OperatorClass each : IndexTerms.classesOf(index)) {
+                DatabaseDescriptor.Extension extension = InstalledClasses.extensionOf(each, schema);
+                if (extension != null) {
+                    extensions.add(new Dependencies.Target(extension.oid(), 0));
+                }
+            }
+            if (!extensions.isEmpty()) {
+                found.add(
+                        new ExpressionUse(
+                                table.oid(),
+                                "index " + session.shown(table.schema(), index.name()),
+                                Set.of(),
+                                extensions,
+                                () -> change(table, now -> without(now, index)),
+                                table.inheritance().originOf(index.oid()) != 0));
             }
         }
 

@@ -46,7 +46,6 @@ public final class IndexChanges {
     public @Nullable Target create(
             CreateIndex statement, TableDescriptor found, boolean isOnline, DdlSession session) {
         refuseUnsupported(statement, session);
-        StorageHints.accept(statement.storage(), statement.tablespace(), session);
         SchemaTransaction changes = session.changes();
         List<String> columns = columnNames(statement);
         Name written = statement.name();
@@ -80,9 +79,7 @@ public final class IndexChanges {
         for (int i = 0; i < statement.elements().size(); i++) {
             Expression indexed = statement.elements().get(i).expression();
             if (isColumn(indexed)) {
-                ColumnDescriptor column = columnOf(table, indexed);
-                TableBuilder.requireIndexable(column);
-                ids.add(column.id());
+                ids.add(columnOf(table, indexed).id());
             } else {
                 SqlType type = session.typeOfIndexed(indexed, false, table);
                 hidden.add(
@@ -92,7 +89,6 @@ public final class IndexChanges {
                                 columns.get(i),
                                 type,
                                 session.definitions().key(indexed, false, table)));
-                TableBuilder.requireIndexable(hidden.getLast());
                 ids.add(hidden.getLast().id());
             }
         }
@@ -131,6 +127,13 @@ public final class IndexChanges {
                 hidden.isEmpty()
                         ? table
                         : table.withColumns(all, table.nextColumnId() + hidden.size());
+        List<ColumnDescriptor> indexed = widened.columnsOf(index).subList(0, ids.size());
+        if (InvertedIndexes.isAskedFor(statement)) {
+            index = index.with(InvertedIndexes.define(statement, indexed, session));
+        } else {
+            indexed.forEach(TableBuilder::requireIndexable);
+        }
+        StorageHints.accept(statement.storage(), statement.tablespace(), session);
         if (!isOnline || changes.temporary().has(table)) {
             add(changes, widened, index, session);
             return null;
@@ -406,8 +409,9 @@ public final class IndexChanges {
         }
         switch (statement.method()) {
             case "btree" -> {
-                // The only one there is.
+                // It has every clause.
             }
+            case "gin", "gist" -> InvertedIndexes.refuseUnsupported(statement);
             case "hash", "brin" -> takeOtherMethod(statement, session);
             default ->
                     throw DdlErrors.unsupported(
@@ -438,7 +442,7 @@ public final class IndexChanges {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED, method + " does not support " + beyond);
         }
-        session.notice("01000", method + " has no effect: every index is a btree");
+        session.notice("01000", method + " has no effect: the index is a btree");
     }
 
     /// Only a plain column can be included: it has no place in the order.

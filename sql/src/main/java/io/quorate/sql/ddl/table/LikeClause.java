@@ -178,12 +178,7 @@ public final class LikeClause {
                             index.nullsNotDistinct(),
                             clause.position()));
         } else {
-            builder.copiedIndex(
-                    columns,
-                    index.orders(),
-                    included,
-                    index.isDistinct(),
-                    index.nullsNotDistinct());
+            builder.copiedIndex(index, columns, included);
         }
     }
 
@@ -197,6 +192,7 @@ public final class LikeClause {
             TableDescriptor made, IndexDescriptor copy, TableDescriptor table, IndexDescriptor of) {
         return copy.primary() == of.primary()
                 && copy.orders().equals(of.orders())
+                && copy.attributes().equals(of.attributes())
                 && names(made, copy.columnIds()).equals(names(table, of.columnIds()))
                 && names(made, copy.includedIds()).equals(names(table, of.includedIds()));
     }

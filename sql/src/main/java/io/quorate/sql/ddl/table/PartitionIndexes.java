@@ -74,6 +74,11 @@ public final class PartitionIndexes {
                     "NULLS NOT DISTINCT on a partition of an earlier release",
                     statement.position());
         }
+        if (InvertedIndexes.isAskedFor(statement)) {
+            throw DdlErrors.unsupported(
+                    "an inverted index on a single partition of an earlier release",
+                    statement.position());
+        }
         if (statement.unique()) {
             PartitionChanges.checkKey(
                     part.partition().parts(),
@@ -421,6 +426,7 @@ public final class PartitionIndexes {
                 index.isDistinct(),
                 index.isPartial(),
                 index.orders(),
+                index.attributes(),
                 Stream.concat(table.columnsOf(index).stream(), predicate)
                         .map(column ->
                                 column.isHidden() && column.defaultSql() != null

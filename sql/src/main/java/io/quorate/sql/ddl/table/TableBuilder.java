@@ -5,9 +5,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
-import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.Schema;
@@ -118,13 +118,9 @@ public final class TableBuilder {
     /// A FOREIGN KEY whose other table is looked up once this one is there.
     private record PendingReference(Constraint.ForeignKey written, List<String> columns) {}
 
-    /// An index that serves no constraint.
+    /// A copy of an index that serves no constraint.
     private record PendingIndex(
-            List<String> columns,
-            List<ColumnOrder> orders,
-            List<String> included,
-            boolean unique,
-            boolean nullsNotDistinct) {}
+            IndexDescriptor source, List<String> columns, List<String> included) {}
 
     public TableBuilder(
             DdlSession session,
@@ -379,14 +375,8 @@ public final class TableBuilder {
         copiedKeys.add(key);
     }
 
-    void copiedIndex(
-            List<String> indexColumns,
-            List<ColumnOrder> orders,
-            List<String> included,
-            boolean unique,
-            boolean nullsNotDistinct) {
-        plainIndexes.add(
-                new PendingIndex(indexColumns, orders, included, unique, nullsNotDistinct));
+    void copiedIndex(IndexDescriptor source, List<String> indexColumns, List<String> included) {
+        plainIndexes.add(new PendingIndex(source, indexColumns, included));
     }
 
     /// A constraint of the table.
@@ -562,16 +552,26 @@ public final class TableBuilder {
     }
 
     private IndexDescriptor plainIndex(PendingIndex index, int keyId) {
-        List<Integer> ids = new ArrayList<>();
-        for (String name : index.columns()) {
-            ids.add(idOf(name, columns, 0));
-        }
+        IndexDescriptor source = index.source();
+        List<Integer> ids =
+                index.columns().stream().map(name -> columnOf(name, columns, 0).id()).toList();
         String name = chosenName(index.columns(), index.included(), "idx");
-        return new IndexDescriptor(
-                        newIds.getAsLong(), keyId, name, index.unique(), false, ids, null)
-                .including(includedIds(index.included(), columns, 0))
-                .withOrders(index.orders())
-                .withNullsNotDistinct(index.nullsNotDistinct());
+        IndexDescriptor copy =
+                new IndexDescriptor(
+                                newIds.getAsLong(),
+                                keyId,
+                                name,
+                                source.isDistinct(),
+                                false,
+                                ids,
+                                null)
+                        .including(includedIds(index.included(), columns, 0))
+                        .withOrders(source.orders())
+                        .withNullsNotDistinct(source.nullsNotDistinct());
+        for (IndexAttribute attribute : source.attributes()) {
+            copy = copy.with(attribute);
+        }
+        return copy;
     }
 
     boolean hasChecks() {

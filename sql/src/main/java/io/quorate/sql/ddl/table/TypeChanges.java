@@ -90,6 +90,7 @@ final class TypeChanges {
         }
         TableDescriptor after =
                 withIndexedTypes(
+                        before,
                         RetypedExpressions.fit(
                                 before.withColumns(columns, before.nextColumnId()), session),
                         session);
@@ -247,7 +248,8 @@ final class TypeChanges {
     }
 
     /// With the types of what indexes hold as they follow from the columns now.
-    private static TableDescriptor withIndexedTypes(TableDescriptor table, DdlSession session) {
+    private static TableDescriptor withIndexedTypes(
+            TableDescriptor before, TableDescriptor table, DdlSession session) {
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : table.columns()) {
             String sql = column.defaultSql();
@@ -262,11 +264,17 @@ final class TypeChanges {
         }
         TableDescriptor typed = table.withColumns(columns, table.nextColumnId());
         for (IndexDescriptor index : typed.indexes()) {
-            for (int position : typed.positionsOf(index)) {
-                TableBuilder.requireIndexable(columns.get(position));
+            if (index.isOrdered()) {
+                for (int position : typed.positionsOf(index)) {
+                    TableBuilder.requireIndexable(columns.get(position));
+                }
             }
         }
-        return typed;
+        Schema schema = session.changes().known();
+        return typed.withSecondary(
+                typed.secondary().stream()
+                        .map(index -> InvertedIndexes.retyped(index, before, typed, schema))
+                        .toList());
     }
 
     private static void checkReferences(TableDescriptor after, Schema schema) {

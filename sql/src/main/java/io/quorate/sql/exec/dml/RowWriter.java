@@ -2,6 +2,7 @@ package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
@@ -17,11 +18,13 @@ import io.quorate.sql.exec.dml.TableWriter.Arbiter;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.NestedChanges;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.NestingTransaction;
 import java.util.ArrayList;
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// Writes rows with their index entries, and judges them first by the table's constraints.
 final class RowWriter implements TableWriter {
     private static final int SHOWN_VALUE_MAX = 64;
+
+    /// In one request.
+    private static final int LOCKED_ENTRIES_MAX = 1_024;
 
     private final TableRows rows;
     private final TableDescriptor table;
@@ -245,14 +251,15 @@ final class RowWriter implements TableWriter {
             transaction.insert(key, value, duplicate(table.primary(), row));
         }
         for (IndexDescriptor index : table.secondary()) {
-            if (!takes(index, row)) {
-                continue;
-            }
-            IndexEntry entry = rows.entry(index, row, key);
-            if (absent.contains(index)) {
-                transaction.put(entry.key(), entry.value());
-            } else {
-                writeEntry(index, entry, key, row);
+            List<IndexEntry> entries =
+                    takesEntries(index) ? rows.entries(index, row, key) : List.of();
+            for (int i = 0; i < entries.size(); i++) {
+                IndexEntry entry = entries.get(i);
+                if (absent.contains(index)) {
+                    transaction.put(entry.key(), entry.value());
+                } else {
+                    writeEntry(index, entry, key, row);
+                }
             }
         }
         pending.inserted(changed, key, row);
@@ -269,9 +276,7 @@ final class RowWriter implements TableWriter {
         requireCurrent(key, row, "deleted");
         compute(row, true);
         for (IndexDescriptor index : table.secondary()) {
-            if (rows.isIn(index, row)) {
-                removeEntry(index, rows.entry(index, row, key), key);
-            }
+            removeEntries(index, oldEntries(index, row, key), key);
         }
         transaction.delete(key);
     }
@@ -285,14 +290,18 @@ final class RowWriter implements TableWriter {
         requireCurrent(oldKey, oldRow, "updated");
         compute(oldRow, true);
         for (IndexDescriptor index : table.secondary()) {
-            if (!rows.isIn(index, oldRow)) {
+            if (oldKey.equals(newKey) && rows.sharesValues(index, oldRow, newRow)) {
                 continue;
             }
-            IndexEntry oldEntry = rows.entry(index, oldRow, oldKey);
-            if (!rows.isIn(index, newRow)
-                    || isReplaced(index, oldEntry, rows.entry(index, newRow, newKey))) {
-                removeEntry(index, oldEntry, oldKey);
+            List<IndexEntry> newEntries = rows.entries(index, newRow, newKey);
+            List<IndexEntry> outdated = new ArrayList<>();
+            for (IndexEntry oldEntry : oldEntries(index, oldRow, oldKey)) {
+                IndexEntry newEntry = oldEntry.withSameKeyIn(newEntries);
+                if (newEntry == null || isReplaced(index, oldEntry, newEntry)) {
+                    outdated.add(oldEntry);
+                }
             }
+            removeEntries(index, outdated, oldKey);
         }
         if (!oldKey.equals(newKey)) {
             transaction.delete(oldKey);
@@ -334,16 +343,18 @@ final class RowWriter implements TableWriter {
             transaction.insert(newKey, newValue, duplicate(table.primary(), newRow));
         }
         for (IndexDescriptor index : table.secondary()) {
-            if (!takes(index, newRow)) {
+            if (!takesEntries(index)
+                    || (oldKey.equals(newKey) && rows.sharesValues(index, oldRow, newRow))) {
                 continue;
             }
-            IndexEntry newEntry = rows.entry(index, newRow, newKey);
-            IndexEntry oldEntry =
-                    rows.isIn(index, oldRow) ? rows.entry(index, oldRow, oldKey) : null;
-            if (oldEntry == null || isReplaced(index, oldEntry, newEntry)) {
-                writeEntry(index, newEntry, newKey, newRow);
-            } else if (!oldEntry.value().equals(newEntry.value())) {
-                transaction.put(newEntry.key(), newEntry.value());
+            List<IndexEntry> oldEntries = oldEntries(index, oldRow, oldKey);
+            for (IndexEntry newEntry : rows.entries(index, newRow, newKey)) {
+                IndexEntry oldEntry = newEntry.withSameKeyIn(oldEntries);
+                if (oldEntry == null || isReplaced(index, oldEntry, newEntry)) {
+                    writeEntry(index, newEntry, newKey, newRow);
+                } else if (!oldEntry.value().equals(newEntry.value())) {
+                    transaction.put(newEntry.key(), newEntry.value());
+                }
             }
         }
         pending.updated(frame.context().deferred(), changed, oldKey, newKey, oldRow, newRow);
@@ -359,31 +370,60 @@ final class RowWriter implements TableWriter {
         }
     }
 
-    private boolean takes(IndexDescriptor index, @Nullable Object[] row) {
-        return index.state() != IndexDescriptor.State.DELETE_ONLY && rows.isIn(index, row);
+    private static boolean takesEntries(IndexDescriptor index) {
+        return index.state() != IndexDescriptor.State.DELETE_ONLY;
     }
 
-    /// Whether an update removes the old entry and adds the new one, rather than overwriting or keeping it.
-    private static boolean isReplaced(IndexDescriptor index, IndexEntry old, IndexEntry next) {
-        return !old.key().equals(next.key())
-                || (index.isBeingBuilt() && !old.value().equals(next.value()));
-    }
-
-    /// In an index that is being built the entry is locked first, so that the backfill, not this
-    /// transaction, loses a conflict over it. It is deleted even if absent, which stops a backfill
-    /// that has read the old row. A unique key may belong to another row, which keeps it.
-    private void removeEntry(IndexDescriptor index, IndexEntry entry, ByteSlice rowKey) {
-        if (index.isBeingBuilt()) {
-            ByteSlice stored =
-                    frame.run()
-                            .latest()
-                            .lock(List.of(entry.key()), RowLock.UPDATE, WaitPolicy.WAIT)
-                            .getFirst()
-                            .value();
-            if (stored != null && !rows.rowKeyOf(index, entry.key(), stored).equals(rowKey)) {
-                return;
+    /// The entries that a stored row may have. A row that is beyond the limits of an unfinished index has none: it
+    /// fails the build, and must stay open to the change that corrects it.
+    private List<IndexEntry> oldEntries(
+            IndexDescriptor index, @Nullable Object[] row, ByteSlice key) {
+        try {
+            return rows.entries(index, row, key);
+        } catch (QuorateException error) {
+            if (index.isBeingBuilt() && IndexTerms.isBeyondLimits(error, index)) {
+                return List.of();
             }
+            throw error;
         }
+    }
+
+    /// Whether an update removes the old entry and adds the new one of the same key, rather than overwriting or
+    /// keeping it.
+    private static boolean isReplaced(IndexDescriptor index, IndexEntry old, IndexEntry next) {
+        return index.isBeingBuilt() && !old.value().equals(next.value());
+    }
+
+    /// In an index that is being built the entries are locked first, so that the backfill, not this
+    /// transaction, loses a conflict over one. It is deleted even if absent, which stops a backfill
+    /// that has read the old row. A unique key may belong to another row, which keeps it.
+    private void removeEntries(IndexDescriptor index, List<IndexEntry> entries, ByteSlice rowKey) {
+        if (!index.isBeingBuilt()) {
+            for (int i = 0; i < entries.size(); i++) {
+                removeEntry(entries.get(i), rowKey);
+            }
+            return;
+        }
+        for (int from = 0; from < entries.size(); from += LOCKED_ENTRIES_MAX) {
+            List<IndexEntry> batch =
+                    entries.subList(from, Math.min(entries.size(), from + LOCKED_ENTRIES_MAX));
+            List<ByteSlice> keys = batch.stream().map(IndexEntry::key).toList();
+            List<LockedRow> locked =
+                    frame.run().latest().lock(keys, RowLock.UPDATE, WaitPolicy.WAIT);
+            // The result must be used before the next write.
+            List<IndexEntry> own = new ArrayList<>();
+            for (int i = 0; i < keys.size(); i++) {
+                ByteSlice stored = locked.get(i).value();
+                if (stored == null || rows.rowKeyOf(index, keys.get(i), stored).equals(rowKey)) {
+                    own.add(batch.get(i));
+                }
+            }
+            own.forEach(entry -> removeEntry(entry, rowKey));
+        }
+    }
+
+    private void removeEntry(IndexEntry entry, ByteSlice rowKey) {
+        Cancellation.step();
         if (entry.mustBeUnique()) {
             // An insert of the same value must wait to learn whether the entry goes.
             transaction.delete(entry.key());
@@ -397,6 +437,7 @@ final class RowWriter implements TableWriter {
 
     private void writeEntry(
             IndexDescriptor index, IndexEntry entry, ByteSlice rowKey, @Nullable Object[] row) {
+        Cancellation.step();
         if (entry.mustBeUnique()) {
             transaction.insert(entry.key(), entry.value(), duplicate(index, row));
         } else {

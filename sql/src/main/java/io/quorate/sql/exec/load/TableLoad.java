@@ -110,8 +110,8 @@ public final class TableLoad {
     /// As [#add], for a row that is stored already.
     public void addEntries(ByteSlice rowKey, @Nullable Object[] row, long line) {
         for (Index index : secondary) {
-            if (rows.isIn(index.descriptor, row)) {
-                index.add(rows.entry(index.descriptor, row, rowKey), row, line);
+            for (TableRows.IndexEntry entry : rows.entries(index.descriptor, row, rowKey)) {
+                index.add(entry, row, line);
             }
         }
     }

@@ -22,6 +22,9 @@ public final class OperatorClasses {
     private static List<OperatorClass> register() {
         List<OperatorClass> all = new ArrayList<>();
         // Arrays, jsonb and btree_gin.
+        all.add(ArrayTerms.CLASS);
+        all.addAll(JsonTerms.CLASSES);
+        all.addAll(ScalarTerms.classes());
 
         // Text search.
 

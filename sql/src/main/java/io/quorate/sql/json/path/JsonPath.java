@@ -58,6 +58,10 @@ public final class JsonPath {
         return run(target, variables, arithmetic).exists(node, silent);
     }
 
+    PathNode node() {
+        return node;
+    }
+
     private PathRun run(Json target, @Nullable Json variables, Arithmetic arithmetic) {
         if (variables != null && !(variables instanceof Json.Object)) {
             throw new QuorateException(

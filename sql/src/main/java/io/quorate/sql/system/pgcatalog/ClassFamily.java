@@ -141,7 +141,8 @@ public final class ClassFamily {
                             index.name(),
                             parts == null ? "i" : "I")
                     .set("relowner", RoleFamily.owner(schema, table.oid()))
-                    .set("relam", Oids.BTREE)
+                    .set("relam", AccessMethods.oidOf(index))
+                    .set("reloptions", AccessMethods.options(index))
                     .set("relnatts", table.columnsOf(index).size())
                     .set("relhassubclass", hasChildren && parts != null)
                     .set("relispartition", listed.origins().containsKey(index.oid()))

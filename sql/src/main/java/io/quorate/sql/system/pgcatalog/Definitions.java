@@ -60,15 +60,20 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                         ? " ON ONLY "
                         : " ON ")
                 + tableName(found.table(), pretty)
-                + " USING btree ("
+                + " USING "
+                + AccessMethods.nameOf(found.part())
+                + " ("
                 + IntStream.range(0, found.part().orders().size())
                         .mapToObj(i ->
                                 indexed(all.get(i), found.table(), pretty)
+                                        + AccessMethods.classClause(
+                                                found.part(), i, all.get(i).type(), names)
                                         + found.part().orders().get(i).sql())
                         .collect(Collectors.joining(", "))
                 + ")"
                 + included(found)
                 + (found.part().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
+                + AccessMethods.withClause(found.part())
                 + (predicate == null
                         ? ""
                         : " WHERE " + expression(predicate, found.table(), pretty));

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Resources;
 import io.quorate.sql.system.view.RowSet;
@@ -84,7 +85,7 @@ public final class IndexFamily {
                     .set("indexprs", expressions(columns))
                     .set("indpred", predicate(table, index))
                     .set("indcollation", vector(SqlType.OID, columns, this::collation))
-                    .set("indclass", vector(SqlType.OID, columns, this::operatorClass))
+                    .set("indclass", operatorClasses(index, columns))
                     .set(
                             "indoption",
                             SqlArray.vector(
@@ -133,6 +134,16 @@ public final class IndexFamily {
 
     private long collation(ColumnDescriptor column) {
         return types.of(column.type()).collation();
+    }
+
+    private SqlArray operatorClasses(IndexDescriptor index, List<ColumnDescriptor> columns) {
+        return index.isOrdered()
+                ? vector(SqlType.OID, columns, this::operatorClass)
+                : SqlArray.vector(
+                        SqlType.OID,
+                        IndexTerms.classesOf(index).stream()
+                                .map(each -> (long) each.oid())
+                                .toArray());
     }
 
     /// A type without a class of its own is compared as text or as an array.
@@ -297,6 +308,8 @@ public final class IndexFamily {
     private static void accessMethods(RowSet rows) {
         accessMethod(rows, Oids.HEAP, "heap", 3, "t");
         accessMethod(rows, Oids.BTREE, "btree", 330, "i");
+        accessMethod(rows, AccessMethods.GIST, "gist", 332, "i");
+        accessMethod(rows, AccessMethods.GIN, "gin", 333, "i");
     }
 
     private static void accessMethod(
@@ -331,6 +344,7 @@ public final class IndexFamily {
                     .set("opcintype", Long.parseLong(row[3]))
                     .set("opcdefault", row[4].equals("t"));
         }
+        AccessMethods.classes(schema, rows);
     }
 
     private static void families(Schema schema, RowSet rows) {
@@ -350,5 +364,6 @@ public final class IndexFamily {
                     .set("opfnamespace", Oids.PG_CATALOG)
                     .set("opfowner", Oids.SUPERUSER);
         }
+        AccessMethods.families(schema, rows);
     }
 }

@@ -1,0 +1,74 @@
+package io.quorate.sql.row;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.row.TableRows.IndexEntry;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// How a secondary index maps rows to entries and back. Writers, backfills and checks see only this, through
+/// [TableRows#entries] and [TableRows#rowKeyOf].
+enum IndexMethod {
+    /// One entry, which sorts by the values of the columns.
+    ORDERED {
+        @Override
+        List<IndexEntry> entries(
+                TableRows rows, IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
+            return List.of(rows.entry(index, row, rowKey));
+        }
+
+        @Override
+        ByteSlice referenceOf(
+                TableRows rows, IndexDescriptor index, ByteSlice key, ByteSlice value) {
+            return rows.referenceOf(index, key, value);
+        }
+    },
+
+    /// An entry for each term of each column that is not NULL.
+    INVERTED {
+        @Override
+        List<IndexEntry> entries(
+                TableRows rows, IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
+            TermKeys keys = new TermKeys(rows.table(), index);
+            ByteSlice reference = Keys.withoutPrefix(rowKey);
+            List<OperatorClass> classes = IndexTerms.classesOf(index);
+            List<IndexEntry> entries = new ArrayList<>();
+            for (int column = 0; column < classes.size(); column++) {
+                Object value = rows.valueOf(index, column, row);
+                if (value == null) {
+                    continue;
+                }
+                IndexTerms terms = new IndexTerms(index, reference.length());
+                classes.get(column)
+                        .extractor()
+                        .extract(rows.typeOf(index, column), value, terms::add);
+                for (ByteSlice term : terms.distinct()) {
+                    entries.add(
+                            new IndexEntry(
+                                    keys.key(column, term, reference), TermKeys.VALUE, false));
+                }
+            }
+            return entries;
+        }
+
+        @Override
+        ByteSlice referenceOf(
+                TableRows rows, IndexDescriptor index, ByteSlice key, ByteSlice value) {
+            return TermKeys.referenceOf(key);
+        }
+    };
+
+    static IndexMethod of(IndexDescriptor index) {
+        return index.isOrdered() ? ORDERED : INVERTED;
+    }
+
+    /// In key order, for a row that the index holds.
+    abstract List<IndexEntry> entries(
+            TableRows rows, IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey);
+
+    /// The key of an entry's row, without its prefix.
+    abstract ByteSlice referenceOf(
+            TableRows rows, IndexDescriptor index, ByteSlice key, ByteSlice value);
+}

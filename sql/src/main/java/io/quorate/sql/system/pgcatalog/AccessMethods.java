@@ -1,0 +1,126 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.sql.catalog.IndexAttribute;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.InstalledClasses;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.row.IndexTerms;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// How the catalogs show the access method of an index, its options, and the operator classes of inverted indexes.
+final class AccessMethods {
+    static final long GIST = 783;
+    static final long GIN = 2_742;
+
+    /// The families of the built-in classes, by class. That of an extension has the oid of its class.
+    private static final Map<Integer, Integer> FAMILIES =
+            Map.of(10_064, 2_745, 10_072, 3_655, 10_073, 3_659, 10_090, 4_036, 10_091, 4_037);
+
+    private AccessMethods() {}
+
+    static String nameOf(IndexDescriptor index) {
+        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
+        return inverted == null ? "btree" : inverted.method();
+    }
+
+    static long oidOf(IndexDescriptor index) {
+        return oidOf(nameOf(index));
+    }
+
+    private static long oidOf(String method) {
+        return switch (method) {
+            case OperatorClass.GIN -> GIN;
+            case OperatorClass.GIST -> GIST;
+            default -> Oids.BTREE;
+        };
+    }
+
+    /// `pg_class.reloptions`.
+    static @Nullable SqlArray options(IndexDescriptor index) {
+        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
+        return inverted == null || inverted.options().isEmpty()
+                ? null
+                : SqlArray.of(SqlType.TEXT, inverted.options());
+    }
+
+    /// The WITH clause of CREATE INDEX, if it needs one.
+    static String withClause(IndexDescriptor index) {
+        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
+        return inverted == null || inverted.options().isEmpty()
+                ? ""
+                : " WITH" + listed(inverted.options());
+    }
+
+    /// What follows a column of that type in CREATE INDEX, unless it is the default.
+    static String classClause(IndexDescriptor index, int column, SqlType type, CatalogNames names) {
+        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
+        if (inverted == null) {
+            return "";
+        }
+        Schema schema = names.schema();
+        OperatorClass chosen = IndexTerms.classesOf(index).get(column);
+        List<String> options = inverted.classes().get(column).options();
+        if (options.isEmpty()
+                && chosen.equals(InstalledClasses.defaultFor(chosen.method(), type, schema))) {
+            return "";
+        }
+        String namespace = InstalledClasses.schemaOf(chosen, schema);
+        boolean isBare =
+                namespace == null || InstalledClasses.isVisible(chosen, schema, names.searchPath());
+        return " "
+                + (isBare ? chosen.name() : Identifiers.quote(List.of(namespace, chosen.name())))
+                + (options.isEmpty() ? "" : listed(options));
+    }
+
+    /// A value is quoted unless it is a plain identifier. The values were checked, and have no quotes.
+    private static String listed(List<String> options) {
+        return options.stream()
+                .map(option -> {
+                    int start = option.indexOf('=') + 1;
+                    String value = option.substring(start);
+                    return Identifiers.quote(value).equals(value)
+                            ? option
+                            : option.substring(0, start) + "'" + value + "'";
+                })
+                .collect(Collectors.joining(", ", " (", ")"));
+    }
+
+    /// The classes of extensions are listed in `pg_catalog` too, where `pg_dump` does not take them for a user's.
+    static void classes(Schema schema, RowSet rows) {
+        for (OperatorClass each : InstalledClasses.all(schema)) {
+            rows.row()
+                    .set("oid", each.oid())
+                    .set("opcmethod", oidOf(each.method()))
+                    .set("opcname", each.name())
+                    .set("opcnamespace", Oids.PG_CATALOG)
+                    .set("opcowner", Oids.SUPERUSER)
+                    .set("opcfamily", familyOf(each))
+                    .set("opcintype", each.inputType().oid())
+                    .set("opcdefault", each.isDefault());
+        }
+    }
+
+    static void families(Schema schema, RowSet rows) {
+        for (OperatorClass each : InstalledClasses.all(schema)) {
+            rows.row()
+                    .set("oid", familyOf(each))
+                    .set("opfmethod", oidOf(each.method()))
+                    .set("opfname", each.name())
+                    .set("opfnamespace", Oids.PG_CATALOG)
+                    .set("opfowner", Oids.SUPERUSER);
+        }
+    }
+
+    private static long familyOf(OperatorClass operatorClass) {
+        return FAMILIES.getOrDefault(operatorClass.oid(), operatorClass.oid());
+    }
+}
