@@ -153,6 +153,12 @@ CREATE TABLE town (name text DEFAULT 'town', people int) INHERITS (place, dated)
 INSERT INTO place (name) VALUES ('field');
 INSERT INTO town (id, people) VALUES (200, 5);
 
+CREATE EXTENSION btree_gin WITH SCHEMA sales;
+CREATE TABLE tagged (id int PRIMARY KEY, tags text[], doc jsonb);
+CREATE INDEX tagged_tags ON tagged USING gin (tags) WITH (fastupdate = off, gin_pending_list_limit = 128);
+CREATE INDEX tagged_doc ON tagged USING gin (id, (doc -> 'a') jsonb_path_ops, lower(tags[1]) sales.varchar_ops) WHERE id > 0;
+INSERT INTO tagged VALUES (1, '{a,b}', '{"a": [1]}');
+
 CREATE DOMAIN even AS positive DEFAULT 2 CHECK (VALUE::int % 2 = 0);
 CREATE TABLE note (id int PRIMARY KEY, author name DEFAULT current_user, body text, pages even, tag int, UNIQUE NULLS NOT DISTINCT (tag));
 CREATE UNIQUE INDEX one_body ON note (lower(body)) NULLS NOT DISTINCT WHERE id > 0;

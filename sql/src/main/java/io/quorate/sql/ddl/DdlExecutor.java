@@ -189,6 +189,7 @@ public final class DdlExecutor {
                     builder.inheritedColumns());
         }
         copied.forEach(like -> like.copyComments(bound, changes));
+        copied.forEach(like -> like.copyExpressionIndexes(bound, indexes, session));
         return TableChanges.current(changes, bound);
     }
 

@@ -18,7 +18,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableDraft;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -113,7 +112,7 @@ public final class LikeClause {
         }
         if (includes("INDEXES")) {
             for (IndexDescriptor index : table.validIndexes()) {
-                if (!index.columnIds().isEmpty()) {
+                if (!index.columnIds().isEmpty() && !hasExpressions(table, index)) {
                     copyIndex(table, index, builder);
                 }
             }
@@ -160,13 +159,6 @@ public final class LikeClause {
     private void copyIndex(TableDescriptor table, IndexDescriptor index, TableBuilder builder) {
         List<String> columns = names(table, index.columnIds());
         List<String> included = names(table, index.includedIds());
-        if (index.isPartial()
-                || index.columnIds().stream()
-                        .anyMatch(id -> table.columns().get(table.positionOf(id)).isHidden())) {
-            throw DdlErrors.unsupported(
-                    "LIKE … INCLUDING INDEXES of a partial index or one on an expression",
-                    clause.position());
-        }
         if (index.primary() || index.constraint() != null) {
             builder.copiedKey(
                     new TableBuilder.Key(
@@ -179,6 +171,29 @@ public final class LikeClause {
                             clause.position()));
         } else {
             builder.copiedIndex(index, columns, included);
+        }
+    }
+
+    private static boolean hasExpressions(TableDescriptor table, IndexDescriptor index) {
+        return index.isPartial() || table.columnsOf(index).stream().anyMatch(ColumnDescriptor::isHidden);
+    }
+
+    /// The partial and expression indexes with their comments, once the new table is there.
+    public void copyExpressionIndexes(TableDescriptor made, IndexChanges indexes, DdlSession session) {
+        if (!includes("INDEXES") || !(source instanceof TableDescriptor table)) {
+            return;
+        }
+        SchemaTransaction changes = session.changes();
+        for (IndexDescriptor index : table.validIndexes()) {
+            if (!hasExpressions(table, index)) {
+                continue;
+            }
+            IndexDescriptor copy = indexes.copy(index, table, TableChanges.current(changes, made), false, session);
+            PartitionChanges.checkKeys(TableChanges.current(changes, made));
+            String comment = schema.comments().get(new CommentTarget(CommentTarget.RELATION, index.oid(), 0));
+            if (comment != null && includes("COMMENTS")) {
+                changes.comment(new CommentTarget(CommentTarget.RELATION, copy.oid(), 0), comment);
+            }
         }
     }
 
@@ -235,7 +250,7 @@ public final class LikeClause {
                 }
             }
             IndexDescriptor index = table.index(target.objectOid());
-            if (index != null) {
+            if (index != null && !hasExpressions(table, index)) {
                 return made.indexes().stream()
                         .filter(each -> isCopy(made, each, table, index))
                         .map(each -> new CommentTarget(target.classOid(), each.oid(), 0))

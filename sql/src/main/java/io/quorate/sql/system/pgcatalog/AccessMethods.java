@@ -25,7 +25,24 @@ final class AccessMethods {
     private static final Map<Integer, Integer> FAMILIES =
             Map.of(10_064, 2_745, 10_072, 3_655, 10_073, 3_659, 10_090, 4_036, 10_091, 4_037);
 
+    /// The types under which PostgreSQL lists the columns of an index, by class.
+    private static final Map<String, SqlType> KEY_TYPES =
+            Map.of(
+                    "jsonb_ops", SqlType.TEXT,
+                    "jsonb_path_ops", SqlType.INT4,
+                    "tsvector_ops", SqlType.TEXT,
+                    "gin_trgm_ops", SqlType.INT4,
+                    "gin_hstore_ops", SqlType.TEXT);
+
     private AccessMethods() {}
+
+    /// The type of an index's column in `pg_attribute`; null if it is the indexed type.
+    static @Nullable SqlType keyType(IndexDescriptor index, int column, SqlType indexed) {
+        if (oidOf(index) != GIN) {
+            return null;
+        }
+        return indexed.isArray() ? indexed.element() : KEY_TYPES.get(IndexTerms.classesOf(index).get(column).name());
+    }
 
     static String nameOf(IndexDescriptor index) {
         IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);

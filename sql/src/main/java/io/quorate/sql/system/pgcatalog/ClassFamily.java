@@ -299,6 +299,11 @@ public final class ClassFamily {
         List<String> names =
                 IndexDescriptor.columnNames(columns.stream().map(ColumnDescriptor::name).toList());
         for (int i = 0; i < names.size(); i++) {
+            SqlType keyType = AccessMethods.keyType(index, i, columns.get(i).type());
+            if (keyType != null) {
+                column(rows, index.oid(), i + 1, new ViewColumn(names.get(i), keyType, false));
+                continue;
+            }
             column(rows, index.oid(), i + 1, columns.get(i))
                     .set("atttypid", typeOid(columns.get(i)))
                     .set("atttypmod", typmod(columns.get(i)))

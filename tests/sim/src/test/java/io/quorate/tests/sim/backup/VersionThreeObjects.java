@@ -15,6 +15,7 @@ final class VersionThreeObjects {
             CREATE VIEW shown AS SELECT id FROM note
             CREATE TABLE fired (name text)
             INSERT INTO note VALUES (1, NULL), (2, 2), (3, 4)
+            CREATE INDEX terms ON note USING gin ((ARRAY[id, -id]))
             CREATE FUNCTION twice(n int) RETURNS int RETURN 2 * n
             CREATE AGGREGATE product(int) (SFUNC = int4mul, STYPE = int, FINALFUNC = twice)
             CREATE PROCEDURE record(what text) BEGIN ATOMIC INSERT INTO fired VALUES (what);END
@@ -53,6 +54,8 @@ final class VersionThreeObjects {
                         cluster.sql(
                                 "SET ROLE owner; SELECT product(id) FROM note; SET ROLE auditor; SELECT product(id) FROM note"))
                 .containsExactly("2", "12");
+        assertThat(cluster.sql("ADMIN CHECK TABLE note; SELECT id FROM note WHERE ARRAY[id, -id] @> '{-2}'"))
+                .containsExactly("2");
         assertThatThrownBy(() -> cluster.sql("INSERT INTO note VALUES (4, NULL)"))
                 .hasMessageContaining("note_pages_key");
         assertThatThrownBy(() -> cluster.sql("INSERT INTO note VALUES (4, -2)"))

@@ -20,51 +20,36 @@ import java.util.Set;
 /// table. Without faults, writers at READ COMMITTED must neither fail nor wait long.
 final class IndexBuildRun {
     private static final int WRITERS = 3;
-    private static final int KEYS = 40;
     private static final int JOBS_MIN = 5;
     private static final long WRITE_NANOS_MAX = 1_000_000_000L;
-
-    private static final List<String> INDEXES =
-            List.of(
-                    "INDEX CONCURRENTLY plain ON t (v)",
-                    "UNIQUE INDEX CONCURRENTLY uniq ON t (u) INCLUDE (v)",
-                    "INDEX CONCURRENTLY expr ON t ((v % 5) DESC, u)",
-                    "UNIQUE INDEX CONCURRENTLY part ON t (u) WHERE v < 10");
 
     /// A job ends with a duplicate, or with what a node that took it over ran into.
     private static final Set<String> JOB_ERRORS = Set.of("23505", "55000", "08007");
 
     private final SimWorld world;
     private final Gateways gateways;
+    private final IndexWorkload workload;
     private final boolean hasFaults;
     private boolean isOver;
     private int finishedWriters;
     private int commits;
 
-    private IndexBuildRun(SimWorld world, boolean hasFaults) {
+    private IndexBuildRun(SimWorld world, IndexWorkload workload, boolean hasFaults) {
+this.workload = workload;
         this.world = world;
         this.gateways = new Gateways(world);
         this.hasFaults = hasFaults;
     }
 
-    static void run(long seed) {
+    static void run(long seed, IndexWorkload workload) {
         try (SimWorld world = new SimWorld(seed)) {
-            new IndexBuildRun(world, seed % 4 != 1).run();
+            new IndexBuildRun(world, workload, seed % 4 != 1).run();
         }
     }
 
     private void run() {
         SimRandom random = world.random("run");
-        world.run(
-                world.env(),
-                () -> {
-                    execute(random, "CREATE TABLE t (id int PRIMARY KEY, u int, v int)");
-                    execute(
-                            random,
-                            "INSERT INTO t SELECT i, i, i % 20 FROM generate_series(0, "
-                                    + KEYS
-                                    + ", 2) i");
-                });
+        world.run(world.env(), () -> workload.setup().forEach(each -> execute(random, each)));
         Duration length = Duration.ofSeconds(hasFaults ? 15 : 3);
         FaultPlan plan =
                 hasFaults
@@ -90,7 +75,7 @@ final class IndexBuildRun {
 
     private void changeIndexes(SimRandom random, Faults faults) {
         for (int jobs = 0; jobs < JOBS_MIN || !faults.over(); jobs++) {
-            String definition = INDEXES.get(random.nextInt(INDEXES.size()));
+            String definition = workload.indexes().get(random.nextInt(workload.indexes().size()));
             String name = definition.replaceAll(".*CONCURRENTLY (\\w+) .*", "$1");
             boolean exists =
                     !execute(random, "SELECT FROM pg_class WHERE relname = '" + name + "'")
@@ -101,7 +86,7 @@ final class IndexBuildRun {
                             : (random.chance(0.3) ? "REINDEX" : "DROP")
                                     + " INDEX CONCURRENTLY "
                                     + name;
-            gateways.call(random, (_, sql) -> attempt(sql, JOB_ERRORS, statement));
+            gateways.call(random, (_, sql) -> attempt(JOB_ERRORS, List.of(statement), () -> sql.execute(statement)));
             while (!execute(random, "SELECT FROM pg_index WHERE NOT indisvalid").isEmpty()) {
                 world.env().tasks().sleepNanos(300_000_000);
             }
@@ -123,26 +108,23 @@ final class IndexBuildRun {
 
     private boolean transact(SqlConversation sql, SimRandom random) {
         boolean keepsSnapshot = random.chance(0.2);
-        String change = change(random);
-        String[] statements =
+        String change = workload.change(random);
+        List<String> statements =
                 keepsSnapshot
-                        ? new String[] {
-                            "BEGIN ISOLATION LEVEL REPEATABLE READ",
-                            change,
-                            change(random),
-                            "COMMIT"
-                        }
-                        : random.chance(0.5)
-                                ? new String[] {"BEGIN", change, "COMMIT"}
-                                : new String[] {change};
+                        ? List.of("BEGIN ISOLATION LEVEL REPEATABLE READ", change, workload.change(random))
+                        : random.chance(0.5) ? List.of("BEGIN", change, "COMMIT") : List.of(change);
         long began = world.nowNanos();
         boolean committed =
                 attempt(
-                        sql,
-                        keepsSnapshot
-                                ? Set.of("23505", "40P01", "40001")
-                                : Set.of("23505", "40P01"),
-                        statements);
+                        keepsSnapshot ? Set.of("23505", "40P01", "40001") : Set.of("23505", "40P01"),
+                        statements,
+                        () -> {
+                            statements.forEach(sql::execute);
+                            if (keepsSnapshot) {
+                                workload.verifyReads(sql, random);
+                                sql.execute("COMMIT");
+                            }
+                        });
         commits += committed ? 1 : 0;
         if (!hasFaults) {
             assertThat(world.nowNanos() - began).as(change).isLessThan(WRITE_NANOS_MAX);
@@ -150,35 +132,15 @@ final class IndexBuildRun {
         return committed;
     }
 
-    /// Column `u` mostly equals the key, so that unique builds both succeed and fail.
-    private static String change(SimRandom random) {
-        int id = random.nextInt(KEYS);
-        int other = random.nextInt(KEYS);
-        int v = random.nextInt(20);
-        return switch (random.nextInt(7)) {
-            case 0, 1 ->
-                    "INSERT INTO t VALUES (%d, %d, %d) ON CONFLICT (id) DO UPDATE SET u = excluded.u"
-                            .formatted(id, random.chance(0.1) ? other : id, v);
-            case 2 -> "DELETE FROM t WHERE id = %d OR (u <> id AND u = %d)".formatted(id, other);
-            case 3 ->
-                    "UPDATE t SET id = %d, u = %d WHERE id = %d"
-                            .formatted(other, random.chance(0.2) ? id : other, id);
-            case 4 -> "UPDATE t SET u = NULL WHERE u <> id";
-            default -> "UPDATE t SET v = %d WHERE id = %d".formatted(v, id);
-        };
-    }
-
-    private boolean attempt(SqlConversation sql, Set<String> expected, String... statements) {
+    private boolean attempt(Set<String> expected, List<String> statements, Runnable work) {
         try {
-            for (String statement : statements) {
-                sql.execute(statement);
-            }
+work.run();
             return true;
         } catch (QuorateException error) {
             String state = error.code().sqlState();
             if (!expected.contains(state) && !(hasFaults && state.equals("08007"))) {
                 if (!hasFaults) {
-                    throw new AssertionError(List.of(statements) + " fails without a fault", error);
+                    throw new AssertionError(statements + " fails without a fault", error);
                 }
                 ClientTransaction.requireAbort(error);
             }

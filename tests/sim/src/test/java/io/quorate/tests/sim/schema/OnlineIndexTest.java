@@ -100,6 +100,48 @@ class OnlineIndexTest {
         a.run("ADMIN CHECK TABLE t");
     }
 
+    @Test
+    void theBackfillYieldsToAWriterThatKeepsSomeTermsOfARow() {
+        a.run("ALTER TABLE t ADD a int[] DEFAULT '{1,2,3}'");
+        Promise<String> build = holdBeforeBackfill("CREATE INDEX CONCURRENTLY i ON t USING gin (a)");
+        c.run("BEGIN; UPDATE t SET a = '{3,4}' WHERE id = 2");
+        a.run("COMMIT");
+        cluster.world.runFor(Duration.ofSeconds(1));
+        assertThat(build.isDone()).isFalse();
+        assertThat(cluster.within(AT_ONCE, a.start("UPDATE t SET a = '{1,4}' WHERE id = 1"))).isEmpty();
+        c.run("ROLLBACK");
+        assertThat(cluster.promptly(build)).isEmpty();
+        assertThat(a.query("ADMIN CHECK TABLE t; SELECT id FROM t WHERE a @> '{2}'")).isEqualTo("2");
+    }
+
+    @Test
+    void aRowBeyondTheLimitsFailsABuildUnlessItIsCorrectedInTime() {
+        String create = "CREATE INDEX CONCURRENTLY i ON t USING gin (a)";
+        a.run("ALTER TABLE t ADD a text[] DEFAULT ARRAY[repeat('x', 3000)]");
+        assertThat(b.query(create)).isEqualTo("ERROR 54000");
+        assertThat(b.query(VALIDITY)).isEmpty();
+
+        Promise<String> build = holdBeforeBackfill(create);
+        c.run("UPDATE t SET a = '{x}' WHERE id = 1; DELETE FROM t WHERE id = 2");
+        assertThat(c.query("INSERT INTO t VALUES (3)")).isEqualTo("ERROR 54000");
+        a.run("COMMIT");
+        assertThat(cluster.promptly(build)).isEmpty();
+        assertThat(c.query("ADMIN CHECK TABLE t; " + VALIDITY)).isEqualTo("true");
+    }
+
+    @Test
+    void copyCascadesAndRewritesKeepAnInvertedIndex() {
+        a.run(
+                "BEGIN; CREATE TABLE d (k int REFERENCES t ON DELETE CASCADE ON UPDATE CASCADE, a int[])"
+                        + "; CREATE INDEX ON d USING gin ((a || k))");
+        a.copy("COPY d FROM STDIN", "1\t{5,6}\n2\t{6}\n");
+        a.run("COMMIT; ADMIN CHECK TABLE d");
+        b.copy("COPY d FROM STDIN", "2\t{5,7}\n");
+        c.run("UPDATE t SET id = 9 WHERE id = 2; DELETE FROM t WHERE id = 1; ADMIN CHECK TABLE d");
+        b.run("ALTER TABLE d ADD id serial PRIMARY KEY; ADMIN CHECK TABLE d");
+        assertThat(a.query("SELECT a::text FROM d WHERE (a || k) @> '{5,9}'")).isEqualTo("{5,7}");
+    }
+
     /// Starts a build on `b` that is left write-only, waiting for a transaction of `a`.
     private Promise<String> holdBeforeBackfill(String statement) {
         c.run("BEGIN; DELETE FROM t WHERE id = -1");
