@@ -26,7 +26,8 @@ final class InvertedEntriesTest {
     private static final String CHECK = "ADMIN CHECK TABLE t";
 
     private final LoneNode node = new LoneNode();
-    private final Session session = node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
+    private final Session session =
+            node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
 
     @BeforeEach
     void createTable() {
@@ -45,7 +46,8 @@ final class InvertedEntriesTest {
 
     @Test
     void aKeyHasTheColumnTheEscapedTermAndTheRow() {
-        assertThat(keyOf(1, 256).slice(Keys.INDEX_PREFIX_BYTES)).hasToString("00" + "03820100ff" + "0001" + "1080000001");
+        assertThat(keyOf(1, 256).slice(Keys.INDEX_PREFIX_BYTES))
+                .hasToString("00" + "03820100ff" + "0001" + "1080000001");
     }
 
     /// An entry that was removed behind the update's back stays missing.
@@ -69,9 +71,11 @@ final class InvertedEntriesTest {
 
     @Test
     void onlyDistinctTermsCountTowardsTheLimit() {
-        String insert = "INSERT INTO t SELECT 4, array_agg(n %% %d) FROM generate_series(1, 320000) n";
+        String insert =
+                "INSERT INTO t SELECT 4, array_agg(n %% %d) FROM generate_series(1, 320000) n";
         assertThat(answer(insert.formatted(IndexTerms.TERMS_MAX + 1)))
-                .startsWith("ERROR 54000: value has more than 250000 distinct terms for index \"i\"");
+                .startsWith(
+                        "ERROR 54000: value has more than 250000 distinct terms for index \"i\"");
         assertThat(answer(insert.formatted(10))).isEqualTo("INSERT 0 1");
     }
 
@@ -85,7 +89,10 @@ final class InvertedEntriesTest {
     private ByteSlice keyOf(long id, long element) {
         TableDescriptor table =
                 (TableDescriptor)
-                        node.follower().follow().schema(DatabaseDescriptor.FIRST_OID).find("public", "t", List.of());
+                        node.follower()
+                                .follow()
+                                .schema(DatabaseDescriptor.FIRST_OID)
+                                .find("public", "t", List.of());
         TableRows rows = new TableRows(table);
         Object[] row = {id, SqlArray.of(SqlType.INT4, List.of(element))};
         return rows.entries(table.secondary().getFirst(), row, rows.rowKey(row)).getFirst().key();

@@ -175,11 +175,13 @@ public final class LikeClause {
     }
 
     private static boolean hasExpressions(TableDescriptor table, IndexDescriptor index) {
-        return index.isPartial() || table.columnsOf(index).stream().anyMatch(ColumnDescriptor::isHidden);
+        return index.isPartial()
+                || table.columnsOf(index).stream().anyMatch(ColumnDescriptor::isHidden);
     }
 
     /// The partial and expression indexes with their comments, once the new table is there.
-    public void copyExpressionIndexes(TableDescriptor made, IndexChanges indexes, DdlSession session) {
+    public void copyExpressionIndexes(
+            TableDescriptor made, IndexChanges indexes, DdlSession session) {
         if (!includes("INDEXES") || !(source instanceof TableDescriptor table)) {
             return;
         }
@@ -188,9 +190,12 @@ public final class LikeClause {
             if (!hasExpressions(table, index)) {
                 continue;
             }
-            IndexDescriptor copy = indexes.copy(index, table, TableChanges.current(changes, made), false, session);
+            IndexDescriptor copy =
+                    indexes.copy(index, table, TableChanges.current(changes, made), false, session);
             PartitionChanges.checkKeys(TableChanges.current(changes, made));
-            String comment = schema.comments().get(new CommentTarget(CommentTarget.RELATION, index.oid(), 0));
+            String comment =
+                    schema.comments()
+                            .get(new CommentTarget(CommentTarget.RELATION, index.oid(), 0));
             if (comment != null && includes("COMMENTS")) {
                 changes.comment(new CommentTarget(CommentTarget.RELATION, copy.oid(), 0), comment);
             }

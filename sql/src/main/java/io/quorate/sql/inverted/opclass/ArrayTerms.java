@@ -10,6 +10,7 @@ import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -45,7 +46,7 @@ final class ArrayTerms implements TermExtractor {
             } else {
                 ByteWriter out = new ByteWriter(16);
                 out.putByte(ELEMENT);
-                ScalarTerms.write(array.elementType(), element, out);
+                ScalarTerms.write(TypeText.elementOf(type), element, out);
                 terms.accept(out.intoSlice());
             }
         }

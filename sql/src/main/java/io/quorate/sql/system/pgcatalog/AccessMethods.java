@@ -41,7 +41,9 @@ final class AccessMethods {
         if (oidOf(index) != GIN) {
             return null;
         }
-        return indexed.isArray() ? indexed.element() : KEY_TYPES.get(IndexTerms.classesOf(index).get(column).name());
+        return indexed.isArray()
+                ? indexed.element()
+                : KEY_TYPES.get(IndexTerms.classesOf(index).get(column).name());
     }
 
     static String nameOf(IndexDescriptor index) {

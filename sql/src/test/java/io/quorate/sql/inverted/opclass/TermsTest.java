@@ -34,13 +34,15 @@ final class TermsTest {
     /// Indexes store these bytes.
     @Test
     void termsAreStable() {
-        assertThat(shown("array_ops", SqlType.TEXT_ARRAY, "{b,NULL,é,b}")).isEqualTo("02 0362 03c3a9");
+        assertThat(shown("array_ops", SqlType.TEXT_ARRAY, "{b,NULL,é,b}"))
+                .isEqualTo("02 0362 03c3a9");
         assertThat(shown("array_ops", SqlType.TEXT_ARRAY, "{}")).isEqualTo("01");
         assertThat(shown("int4_ops", SqlType.INT4, "258")).isEqualTo("820102");
         assertThat(shown("int8_ops", SqlType.INT8, "-257")).isEqualTo("7dfeff");
         assertThat(shown("date_ops", SqlType.DATE, "2000-01-02")).isEqualTo("1080000001");
         assertThat(shown("jsonb_ops", SqlType.JSONB, "{\"a\": [1.0, {\"b\": \"c\"}, null, true]}"))
-                .isEqualTo("0131b6969a0fd300e4 014c4cfcc8e3932b34 016f9bcadde65020aa 017bdaaee72d31872a 0261");
+                .isEqualTo(
+                        "0131b6969a0fd300e4 014c4cfcc8e3932b34 016f9bcadde65020aa 017bdaaee72d31872a 0261");
         assertThat(shown("jsonb_ops", SqlType.JSONB, "\"" + "k".repeat(129) + "\""))
                 .isEqualTo("019ebe9fe54f697db1 039ebe9ee54f697bfe");
     }
@@ -54,8 +56,20 @@ final class TermsTest {
         for (String operator : List.of("=", "<", "<=", ">", ">=")) {
             BiPredicate<Object, Object> holds =
                     (left, right) ->
-                            operator.contains(List.of("<", "=", ">").get(1 + Long.compare((Long) left, (Long) right)));
-            compare("int8_ops", condition(operator, true, SqlType.INT8, SqlType.INT4), values, values, holds);
+                            operator.contains(
+                                    List.of("<", "=", ">")
+                                            .get(
+                                                    1
+                                                            + Integer.signum(
+                                                                    Long.compare(
+                                                                            (Long) left,
+                                                                            (Long) right))));
+            compare(
+                    "int8_ops",
+                    condition(operator, true, SqlType.INT8, SqlType.INT4),
+                    values,
+                    values,
+                    holds);
             compare(
                     "int8_ops",
                     condition(operator, false, SqlType.INT8, SqlType.INT4),
@@ -78,9 +92,17 @@ final class TermsTest {
     void documentsAreFoundByContainmentKeysAndPaths() {
         List<Object> documents = values(200, SqlType.JSONB, () -> document(3));
         List<Object> parts = values(150, SqlType.JSONB, () -> document(2));
-        List<Object> paths = values(200, SqlType.JSONPATH, () -> pick("", "strict ") + path("$", 2));
+        List<Object> paths =
+                values(200, SqlType.JSONPATH, () -> pick("", "strict ") + path("$", 2));
         List<Object> predicates =
-                values(200, SqlType.JSONPATH, () -> pick("", "strict ") + (random.nextInt(8) == 0 ? path("$", 1) : predicate("$", 2)));
+                values(
+                        200,
+                        SqlType.JSONPATH,
+                        () ->
+                                pick("", "strict ")
+                                        + (random.nextInt(8) == 0
+                                                ? path("$", 1)
+                                                : predicate("$", 2)));
         for (String name : List.of("jsonb_ops", "jsonb_path_ops")) {
             compare(
                     name,
@@ -93,14 +115,18 @@ final class TermsTest {
                     condition("@?", true, SqlType.JSONB, SqlType.JSONPATH),
                     documents,
                     paths,
-                    (json, path) -> Boolean.TRUE.equals(((JsonPath) path).exists((Json) json, null, ADDITION, true)));
+                    (json, path) ->
+                            Boolean.TRUE.equals(
+                                    ((JsonPath) path).exists((Json) json, null, ADDITION, true)));
             compare(
                     name,
                     condition("@@", true, SqlType.JSONB, SqlType.JSONPATH),
                     documents,
                     predicates,
                     (json, path) ->
-                            ((JsonPath) path).query((Json) json, null, ADDITION, true).equals(List.of(Json.of(true))));
+                            ((JsonPath) path)
+                                    .query((Json) json, null, ADDITION, true)
+                                    .equals(List.of(Json.of(true))));
         }
         compare(
                 "jsonb_ops",
@@ -117,9 +143,12 @@ final class TermsTest {
             List<Object> values,
             List<Object> arguments,
             BiPredicate<Object, Object> holds) {
-        TermExtractor.Strategy strategy = Objects.requireNonNull(extractor(className).strategy(condition));
+        TermExtractor.Strategy strategy =
+                Objects.requireNonNull(extractor(className).strategy(condition));
         List<NavigableSet<ByteSlice>> terms =
-                values.stream().map(value -> termsOf(className, condition.indexedType(), value)).toList();
+                values.stream()
+                        .map(value -> termsOf(className, condition.indexedType(), value))
+                        .toList();
         int narrowing = 0;
         for (Object argument : arguments) {
             TermSearch search = strategy.search(argument, null);
@@ -128,7 +157,8 @@ final class TermsTest {
                 boolean isTrue = holds.test(values.get(i), argument);
                 boolean matches = search.query().matches(terms.get(i));
                 if (matches != isTrue && (isTrue || search.isExact())) {
-                    throw new AssertionError("%s, %s, %s: %s".formatted(values.get(i), condition, argument, search));
+                    throw new AssertionError(
+                            "%s, %s, %s: %s".formatted(values.get(i), condition, argument, search));
                 }
                 findsAny |= isTrue;
             }
@@ -141,9 +171,12 @@ final class TermsTest {
         int kind = depth == 0 ? 0 : random.nextInt(5);
         return kind == 0
                 ? scalar()
-                : Stream.generate(() -> (kind == 1 ? "" : pick("\"a\": ", "\"b\": ")) + document(depth - 1))
+                : Stream.generate(() ->
+                                (kind == 1 ? "" : pick("\"a\": ", "\"b\": ")) + document(depth - 1))
                         .limit(random.nextInt(4))
-                        .collect(Collectors.joining(", ", kind == 1 ? "[" : "{", kind == 1 ? "]" : "}"));
+                        .collect(
+                                Collectors.joining(
+                                        ", ", kind == 1 ? "[" : "{", kind == 1 ? "]" : "}"));
     }
 
     private String scalar() {
@@ -156,7 +189,10 @@ final class TermsTest {
             path.append(pick(".a", ".a", ".a", ".b", ".b", "[*]", "[0]", ".*", ".**", ".size()"));
         }
         if (depth > 0 && random.nextInt(5) < (start.equals("$") ? 4 : 1)) {
-            path.append(" ? (").append(predicate("@", depth - 1)).append(')').append(pick("", "", ".a"));
+            path.append(" ? (")
+                    .append(predicate("@", depth - 1))
+                    .append(')')
+                    .append(pick("", "", ".a"));
         }
         return path.toString();
     }
@@ -167,7 +203,12 @@ final class TermsTest {
             case 0, 1, 2 -> path(from, depth) + " == " + scalar();
             case 3 -> scalar() + pick(" == ", " != ", " > ") + path(from, depth);
             case 4 -> path(from, 0) + pick(" + 1 == 1", " == $.b");
-            case 5, 6 -> "(%s) %s (%s)".formatted(predicate(start, depth - 1), pick("&&", "||"), predicate(start, depth - 1));
+            case 5, 6 ->
+                    "(%s) %s (%s)"
+                            .formatted(
+                                    predicate(start, depth - 1),
+                                    pick("&&", "||"),
+                                    predicate(start, depth - 1));
             case 7 -> pick("!(%s)", "(%s) is unknown").formatted(predicate(start, depth - 1));
             default -> "exists(" + path(from, depth) + ")";
         };
@@ -178,7 +219,10 @@ final class TermsTest {
     }
 
     private static List<Object> values(int count, SqlType type, Supplier<String> texts) {
-        return Stream.generate(texts).limit(count).map(text -> TypeText.decode(type, text, SessionFormat.DEFAULT)).toList();
+        return Stream.generate(texts)
+                .limit(count)
+                .map(text -> TypeText.decode(type, text, SessionFormat.DEFAULT))
+                .toList();
     }
 
     private static TermExtractor.Condition condition(
@@ -199,6 +243,7 @@ final class TermsTest {
     }
 
     private static TermExtractor extractor(String className) {
-        return Objects.requireNonNull(OperatorClasses.named(OperatorClass.GIN, className)).extractor();
+        return Objects.requireNonNull(OperatorClasses.named(OperatorClass.GIN, className))
+                .extractor();
     }
 }

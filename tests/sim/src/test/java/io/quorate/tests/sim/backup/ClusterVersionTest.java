@@ -37,7 +37,9 @@ final class ClusterVersionTest {
                     new Case(ROW_SECURITY, "ALTER TABLE s.t ENABLE ROW LEVEL SECURITY"),
                     new Case(ROW_SECURITY, "ALTER TABLE s.t FORCE ROW LEVEL SECURITY"),
                     new Case(NULLS, "CREATE UNIQUE INDEX ON s.t (k) NULLS NOT DISTINCT"),
-                    new Case("this kind of index needs", "CREATE INDEX ON s.t USING gin ((ARRAY[k]))"),
+                    new Case(
+                            "this kind of index needs",
+                            "CREATE INDEX ON s.t USING gin ((ARRAY[k]))"),
                     new Case(DOMAINS, "CREATE DOMAIN s.e AS s.d"));
 
     private static final List<Case> OTHER_WAYS =

@@ -54,7 +54,9 @@ final class VersionThreeObjects {
                         cluster.sql(
                                 "SET ROLE owner; SELECT product(id) FROM note; SET ROLE auditor; SELECT product(id) FROM note"))
                 .containsExactly("2", "12");
-        assertThat(cluster.sql("ADMIN CHECK TABLE note; SELECT id FROM note WHERE ARRAY[id, -id] @> '{-2}'"))
+        assertThat(
+                        cluster.sql(
+                                "ADMIN CHECK TABLE note; SELECT id FROM note WHERE ARRAY[id, -id] @> '{-2}'"))
                 .containsExactly("2");
         assertThatThrownBy(() -> cluster.sql("INSERT INTO note VALUES (4, NULL)"))
                 .hasMessageContaining("note_pages_key");

@@ -35,7 +35,7 @@ final class IndexBuildRun {
     private int commits;
 
     private IndexBuildRun(SimWorld world, IndexWorkload workload, boolean hasFaults) {
-this.workload = workload;
+        this.workload = workload;
         this.world = world;
         this.gateways = new Gateways(world);
         this.hasFaults = hasFaults;
@@ -86,7 +86,10 @@ this.workload = workload;
                             : (random.chance(0.3) ? "REINDEX" : "DROP")
                                     + " INDEX CONCURRENTLY "
                                     + name;
-            gateways.call(random, (_, sql) -> attempt(JOB_ERRORS, List.of(statement), () -> sql.execute(statement)));
+            gateways.call(
+                    random,
+                    (_, sql) ->
+                            attempt(JOB_ERRORS, List.of(statement), () -> sql.execute(statement)));
             while (!execute(random, "SELECT FROM pg_index WHERE NOT indisvalid").isEmpty()) {
                 world.env().tasks().sleepNanos(300_000_000);
             }
@@ -111,12 +114,17 @@ this.workload = workload;
         String change = workload.change(random);
         List<String> statements =
                 keepsSnapshot
-                        ? List.of("BEGIN ISOLATION LEVEL REPEATABLE READ", change, workload.change(random))
+                        ? List.of(
+                                "BEGIN ISOLATION LEVEL REPEATABLE READ",
+                                change,
+                                workload.change(random))
                         : random.chance(0.5) ? List.of("BEGIN", change, "COMMIT") : List.of(change);
         long began = world.nowNanos();
         boolean committed =
                 attempt(
-                        keepsSnapshot ? Set.of("23505", "40P01", "40001") : Set.of("23505", "40P01"),
+                        keepsSnapshot
+                                ? Set.of("23505", "40P01", "40001")
+                                : Set.of("23505", "40P01"),
                         statements,
                         () -> {
                             statements.forEach(sql::execute);
@@ -134,7 +142,7 @@ this.workload = workload;
 
     private boolean attempt(Set<String> expected, List<String> statements, Runnable work) {
         try {
-work.run();
+            work.run();
             return true;
         } catch (QuorateException error) {
             String state = error.code().sqlState();

@@ -7,6 +7,7 @@ class IndexBuildSimTest {
     @Test
     void indexesMatchTheirTableUnderWritersAndFaults() {
         int seeds = Boolean.getBoolean("quorate.full") ? 200 : 2;
-        new SeedRunner("IndexBuildSimTest", seeds).run(seed -> IndexBuildRun.run(seed, new OrderedWorkload()));
+        new SeedRunner("IndexBuildSimTest", seeds)
+                .run(seed -> IndexBuildRun.run(seed, new OrderedWorkload()));
     }
 }

@@ -2,8 +2,8 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.tests.sim.SeedRunner;
 import io.quorate.sim.SimRandom;
+import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tests.sim.SqlConversation;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -36,7 +36,9 @@ class InvertedIndexSimTest {
                     "CREATE EXTENSION btree_gin",
                     "CREATE TABLE t (id int PRIMARY KEY, v int, a int[], j jsonb)",
                     "INSERT INTO t SELECT i, i % 6, ARRAY[i % 5, i % 3], jsonb_build_object('k' || i % 6, i % 4)"
-                            + " FROM generate_series(0, " + KEYS + ", 2) i",
+                            + " FROM generate_series(0, "
+                            + KEYS
+                            + ", 2) i",
                     "CREATE INDEX lasting ON t USING gin (a)",
                     "ALTER TABLE t SPLIT AT RANDOM 2");
         }
@@ -56,23 +58,37 @@ class InvertedIndexSimTest {
             int term = random.nextInt(TERMS);
             String row = "(%d, %d, %s, %s)".formatted(id, term, array(random), document(random));
             return switch (random.nextInt(9)) {
-                case 0, 1 -> "INSERT INTO t VALUES " + row + " ON CONFLICT (id) DO UPDATE SET a = excluded.a, j = excluded.j";
+                case 0, 1 ->
+                        "INSERT INTO t VALUES "
+                                + row
+                                + " ON CONFLICT (id) DO UPDATE SET a = excluded.a, j = excluded.j";
                 case 2 ->
-                        "MERGE INTO t USING (VALUES " + row + ") s (id, v, a, j) ON t.id = s.id"
+                        "MERGE INTO t USING (VALUES "
+                                + row
+                                + ") s (id, v, a, j) ON t.id = s.id"
                                 + " WHEN MATCHED THEN UPDATE SET a = t.a[2:] || s.v"
                                 + " WHEN NOT MATCHED THEN INSERT VALUES (s.id, s.v, s.a, s.j)";
                 case 3 -> "DELETE FROM t WHERE id = " + id;
                 case 4 -> "UPDATE t SET id = %d WHERE id = %d".formatted(random.nextInt(KEYS), id);
-                case 5 -> "UPDATE t SET a = array_remove(a, %d) WHERE a @> '{%d}' AND id %% 8 = %d".formatted(term, term, id % 8);
-                case 6 -> "UPDATE t SET j = (j - 'k%d') || %s WHERE id = %d".formatted(term, document(random), id);
-                case 7 -> "UPDATE t SET %s = NULL WHERE id = %d".formatted(random.chance(0.5) ? "a" : "j", id);
+                case 5 ->
+                        "UPDATE t SET a = array_remove(a, %d) WHERE a @> '{%d}' AND id %% 8 = %d"
+                                .formatted(term, term, id % 8);
+                case 6 ->
+                        "UPDATE t SET j = (j - 'k%d') || %s WHERE id = %d"
+                                .formatted(term, document(random), id);
+                case 7 ->
+                        "UPDATE t SET %s = NULL WHERE id = %d"
+                                .formatted(random.chance(0.5) ? "a" : "j", id);
                 default -> "UPDATE t SET v = %d WHERE id = %d".formatted(term, id);
             };
         }
 
         @Override
         public void verifyReads(SqlConversation sql, SimRandom random) {
-            String query = "SELECT id, v, a::text, j::text FROM t WHERE " + condition(random) + " ORDER BY id + 0";
+            String query =
+                    "SELECT id, v, a::text, j::text FROM t WHERE "
+                            + condition(random)
+                            + " ORDER BY id + 0";
             sql.execute("SET LOCAL enable_bitmapscan = off");
             String scanned = Scenario.text(sql.execute(query));
             sql.execute("SET LOCAL enable_bitmapscan = on");
@@ -104,7 +120,8 @@ class InvertedIndexSimTest {
         }
 
         private static String document(SimRandom random) {
-            return Stream.generate(() -> "\"k%d\": %d".formatted(random.nextInt(TERMS), random.nextInt(4)))
+            return Stream.generate(
+                            () -> "\"k%d\": %d".formatted(random.nextInt(TERMS), random.nextInt(4)))
                     .limit(random.nextInt(3))
                     .collect(Collectors.joining(",", "'{", "}'::jsonb"));
         }

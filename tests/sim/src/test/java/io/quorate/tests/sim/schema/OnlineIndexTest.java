@@ -103,15 +103,18 @@ class OnlineIndexTest {
     @Test
     void theBackfillYieldsToAWriterThatKeepsSomeTermsOfARow() {
         a.run("ALTER TABLE t ADD a int[] DEFAULT '{1,2,3}'");
-        Promise<String> build = holdBeforeBackfill("CREATE INDEX CONCURRENTLY i ON t USING gin (a)");
+        Promise<String> build =
+                holdBeforeBackfill("CREATE INDEX CONCURRENTLY i ON t USING gin (a)");
         c.run("BEGIN; UPDATE t SET a = '{3,4}' WHERE id = 2");
         a.run("COMMIT");
         cluster.world.runFor(Duration.ofSeconds(1));
         assertThat(build.isDone()).isFalse();
-        assertThat(cluster.within(AT_ONCE, a.start("UPDATE t SET a = '{1,4}' WHERE id = 1"))).isEmpty();
+        assertThat(cluster.within(AT_ONCE, a.start("UPDATE t SET a = '{1,4}' WHERE id = 1")))
+                .isEmpty();
         c.run("ROLLBACK");
         assertThat(cluster.promptly(build)).isEmpty();
-        assertThat(a.query("ADMIN CHECK TABLE t; SELECT id FROM t WHERE a @> '{2}'")).isEqualTo("2");
+        assertThat(a.query("ADMIN CHECK TABLE t; SELECT id FROM t WHERE a @> '{2}'"))
+                .isEqualTo("2");
     }
 
     @Test
