@@ -202,3 +202,14 @@ ALTER TABLE note ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, OWNER TO d
 ALTER TABLE shard ENABLE ROW LEVEL SECURITY;
 GRANT SELECT ON note, shard TO dump_reader, dump_owner, dump_auditor;
 COMMENT ON POLICY own_notes ON note IS 'private';
+
+CREATE EXTENSION hstore WITH SCHEMA sales;
+CREATE EXTENSION pg_trgm WITH SCHEMA sales;
+CREATE EXTENSION unaccent WITH SCHEMA sales;
+CREATE TABLE labelled (name text, labels sales.hstore DEFAULT 'new=>1' CHECK (NOT labels OPERATOR(sales.?) 'bad'));
+CREATE INDEX ON labelled USING gin (name sales.gin_trgm_ops);
+CREATE INDEX ON labelled USING gin (labels);
+CREATE INDEX ON labelled ((labels OPERATOR(sales.->) 'a'::text));
+INSERT INTO labelled VALUES ('Crème', 'a=>"x\\y",b=>NULL'), ('other', '');
+CREATE VIEW similar_label AS SELECT sales.unaccent(l.name) AS plain, sales.akeys(l.labels) AS keys FROM labelled l
+WHERE l.name OPERATOR(sales.%) 'crèmes';

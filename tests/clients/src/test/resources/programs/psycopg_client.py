@@ -4,6 +4,7 @@ import datetime, decimal, ipaddress, os, uuid
 import psycopg
 from psycopg import errors
 from psycopg.types import TypeInfo
+from psycopg.types.hstore import register_hstore
 from psycopg.types.json import Jsonb
 
 VALUES = [
@@ -37,6 +38,11 @@ with psycopg.connect(autocommit=True) as db, psycopg.connect(port=os.environ["OT
             cursor.execute("SELECT data FROM item WHERE id >= %s ORDER BY id", [5])
             cursor.scroll(2)
             assert cursor.fetchmany(2) == [({"n": 7},), ({"n": 8},)]
+
+    db.execute("CREATE EXTENSION hstore")
+    register_hstore(TypeInfo.fetch(db, "hstore"), db)
+    pairs = {"ü": '"', "none": None}
+    assert db.execute("SELECT %s, ARRAY[%s]", [pairs, pairs]).fetchone() == (pairs, [pairs])
 
     with db.pipeline():
         results = [db.execute("SELECT id FROM item WHERE id = %s", [i], prepare=True) for i in range(3)]

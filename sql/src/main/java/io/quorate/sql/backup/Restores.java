@@ -126,12 +126,11 @@ final class Restores {
                                     each instanceof DomainType domain && domain.domain() != 0)) {
                 throw DomainType.clusterTooOld();
             }
-            if (env.clusterVersion() < AvailableExtension.TYPES_CLUSTER_VERSION
-                    && restored.databases().stream()
-                            .anyMatch(each ->
-                                    each.extension(AvailableExtension.CITEXT.sqlName()) != null)) {
-                throw AvailableExtension.clusterTooOld();
-            }
+            restored.databases().stream()
+                    .flatMap(each -> each.extensions().stream())
+                    .forEach(each ->
+                            AvailableExtension.of(each)
+                                    .requireClusterVersion(env.clusterVersion()));
             if (env.clusterVersion() < IndexDescriptor.NULLS_CLUSTER_VERSION
                     && restored.tables().stream()
                             .flatMap(each -> each.indexes().stream())

@@ -3,9 +3,14 @@ package io.quorate.sql.catalog;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +52,70 @@ public enum AvailableExtension {
                     "citext_smaller",
                     "citext_larger")),
     BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN", Set.of()),
+    HSTORE(
+            "hstore",
+            "1.8",
+            "data type for storing sets of (key, value) pairs",
+            Set.of(
+                    "fetchval",
+                    "slice_array",
+                    "slice",
+                    "isexists",
+                    "exist",
+                    "exists_any",
+                    "exists_all",
+                    "isdefined",
+                    "defined",
+                    "delete",
+                    "hs_concat",
+                    "hs_contains",
+                    "hs_contained",
+                    "tconvert",
+                    "hstore",
+                    "populate_record",
+                    "hstore_to_json",
+                    "hstore_to_json_loose",
+                    "hstore_to_jsonb",
+                    "hstore_to_jsonb_loose",
+                    "hstore_to_array",
+                    "hstore_to_matrix",
+                    "akeys",
+                    "avals",
+                    "skeys",
+                    "svals",
+                    "each",
+                    "hstore_eq",
+                    "hstore_ne",
+                    "hstore_gt",
+                    "hstore_ge",
+                    "hstore_lt",
+                    "hstore_le",
+                    "hstore_cmp",
+                    "hstore_hash",
+                    "hstore_hash_extended",
+                    "hstore_send")),
+    PG_TRGM(
+            "pg_trgm",
+            "1.6",
+            "text similarity measurement and index searching based on trigrams",
+            Set.of(
+                    "set_limit",
+                    "show_limit",
+                    "show_trgm",
+                    "similarity",
+                    "similarity_op",
+                    "similarity_dist",
+                    "word_similarity",
+                    "word_similarity_op",
+                    "word_similarity_commutator_op",
+                    "word_similarity_dist_op",
+                    "word_similarity_dist_commutator_op",
+                    "strict_word_similarity",
+                    "strict_word_similarity_op",
+                    "strict_word_similarity_commutator_op",
+                    "strict_word_similarity_dist_op",
+                    "strict_word_similarity_dist_commutator_op")),
+    UNACCENT("unaccent", "1.1", "text search dictionary that removes accents", Set.of("unaccent")),
     /// Its view and function work without it; monitoring tools look for it all the same.
     PG_STAT_STATEMENTS(
             "pg_stat_statements",
@@ -54,8 +123,15 @@ public enum AvailableExtension {
             "track planning and execution statistics of all SQL statements executed",
             Set.of());
 
-    /// Older nodes know no type of an extension.
-    public static final int TYPES_CLUSTER_VERSION = 3;
+    /// Nodes of release f66b74d9 know only some extensions.
+    private static final int LATER_CLUSTER_VERSION = 3;
+
+    /// The functions and operators of each have a range of oids, which ends where the next begins.
+    private static final int HSTORE_OIDS = 14_000;
+
+    private static final int PG_TRGM_OIDS = 14_100;
+    private static final int UNACCENT_OIDS = 14_150;
+    private static final int OIDS_END = 14_200;
 
     /// The built-in functions that `citext` overloads.
     private static final Set<String> CITEXT_OVERLOADS =
@@ -71,6 +147,11 @@ public enum AvailableExtension {
                     "split_part",
                     "strpos",
                     "translate");
+
+    private static final Map<String, AvailableExtension> BY_FUNCTION =
+            Stream.of(values())
+                    .flatMap(each -> each.functions.stream().map(name -> Map.entry(name, each)))
+                    .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private final String sqlName;
     private final String version;
@@ -98,20 +179,65 @@ public enum AvailableExtension {
         return comment;
     }
 
-    public static QuorateException clusterTooOld() {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "extension \"citext\" needs cluster version " + TYPES_CLUSTER_VERSION)
-                .withHint("Upgrade all nodes first.");
+    /// Throws 0A000 if some node may not know the extension.
+    public void requireClusterVersion(int active) {
+        boolean isReleased =
+                List.of(PLPGSQL, UUID_OSSP, PGCRYPTO, PG_STAT_STATEMENTS).contains(this);
+        if (!isReleased && active < LATER_CLUSTER_VERSION) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "extension \"%s\" needs cluster version %d"
+                                    .formatted(sqlName, LATER_CLUSTER_VERSION))
+                    .withHint("Upgrade all nodes first.");
+        }
     }
 
-    /// The type `citext`; null unless the extension is installed.
-    public static TypeDescriptor.@Nullable ExtensionType citextIn(Schema schema) {
-        DatabaseDescriptor.Extension extension = schema.database().extension(CITEXT.sqlName);
-        return extension == null
-                ? null
-                : new TypeDescriptor.ExtensionType(
-                        SqlType.CITEXT, schemaOf(extension, schema), extension);
+    /// Null unless the extension of the wanted type is installed.
+    static TypeDescriptor.@Nullable ExtensionType typeIn(
+            Schema schema, Predicate<SqlType> isWanted) {
+        for (SqlType type : ExtensionTypes.ALL) {
+            DatabaseDescriptor.Extension extension =
+                    isWanted.test(type) ? schema.database().extension(type.name()) : null;
+            if (extension != null) {
+                return new TypeDescriptor.ExtensionType(
+                        type, schemaOf(extension, schema), extension);
+            }
+        }
+        return null;
+    }
+
+    /// The types of the installed extensions.
+    public static List<TypeDescriptor.ExtensionType> typesIn(Schema schema) {
+        return ExtensionTypes.ALL.stream()
+                .map(type -> typeIn(schema, type::equals))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /// The extension without which the function or operator of this oid does not exist. Null for those of `citext`, which
+    /// take its type, and of the extensions whose functions are checked by name alone.
+    public static @Nullable AvailableExtension owning(int oid) {
+        if (oid < HSTORE_OIDS || oid >= OIDS_END) {
+            return null;
+        }
+        return oid < PG_TRGM_OIDS ? HSTORE : oid < UNACCENT_OIDS ? PG_TRGM : UNACCENT;
+    }
+
+    /// False for a function or operator of an extension that the database lacks.
+    public static boolean provides(int oid, Schema schema) {
+        AvailableExtension owner = owning(oid);
+        return owner == null || schema.database().extension(owner.sqlName) != null;
+    }
+
+    /// Whether an extension with operators is installed in that schema.
+    public static boolean hasOperators(String namespace, Schema schema) {
+        return Stream.of(CITEXT, HSTORE, PG_TRGM).anyMatch(each -> each.isIn(namespace, schema));
+    }
+
+    /// Whether it is installed in that schema.
+    public boolean isIn(String namespace, Schema schema) {
+        DatabaseDescriptor.Extension extension = schema.database().extension(sqlName);
+        return extension != null && schemaOf(extension, schema).equals(namespace);
     }
 
     /// Whether the name is one that `citext` overloads, in a schema other than `pg_catalog`.
@@ -119,12 +245,6 @@ public enum AvailableExtension {
         return name.size() == 2
                 && CITEXT_OVERLOADS.contains(name.getLast())
                 && !name.getFirst().equals(Schema.PG_CATALOG);
-    }
-
-    /// Whether the type `citext` and its operators are in that schema.
-    public static boolean hasCitext(String namespace, Schema schema) {
-        TypeDescriptor citext = citextIn(schema);
-        return citext != null && citext.schema().equals(namespace);
     }
 
     public static @Nullable AvailableExtension named(String name) {
@@ -140,15 +260,10 @@ public enum AvailableExtension {
     /// @param name of the function, with its schema if that was written
     public static @Nullable AvailableExtension neededBy(List<String> name) {
         String function = name.getLast();
-        if (!mayBeCalledIn(function)
-                || (isAlsoBuiltIn(function)
-                        && (name.size() == 1 || name.contains(Schema.PG_CATALOG)))) {
+        if (isAlsoBuiltIn(function) && (name.size() == 1 || name.contains(Schema.PG_CATALOG))) {
             return null;
         }
-        return Stream.of(values())
-                .filter(each -> each.functions.contains(function))
-                .findAny()
-                .orElse(null);
+        return BY_FUNCTION.get(function);
     }
 
     /// As [#neededBy], if it is installed.
@@ -165,9 +280,7 @@ public enum AvailableExtension {
 
     /// False if the text certainly calls no function of an extension.
     public static boolean mayBeCalledIn(String sql) {
-        return sql.contains("uuid")
-                || sql.contains("citext_")
-                || PGCRYPTO.functions.stream().anyMatch(sql::contains);
+        return BY_FUNCTION.keySet().stream().anyMatch(sql::contains);
     }
 
     /// The name of the schema that an extension is installed in.

@@ -302,15 +302,14 @@ public final class Schema {
     /// The user's or extension's type of that name.
     public @Nullable TypeDescriptor findType(
             @Nullable String schema, String name, List<String> searchPath) {
-        TypeDescriptor citext =
-                name.equals(SqlType.CITEXT.name()) ? AvailableExtension.citextIn(this) : null;
-        if (citext != null && schema == null && citext.schema().equals(PG_CATALOG)) {
-            return citext;
+        TypeDescriptor provided = AvailableExtension.typeIn(this, type -> type.name().equals(name));
+        if (provided != null && schema == null && provided.schema().equals(PG_CATALOG)) {
+            return provided;
         }
         for (String candidate : candidates(schema, searchPath)) {
             TypeDescriptor found =
-                    citext != null && citext.schema().equals(candidate)
-                            ? citext
+                    provided != null && provided.schema().equals(candidate)
+                            ? provided
                             : having(Entry.key(Kind.TYPE, candidate, name), TypeDescriptor.class);
             if (found != null) {
                 return found;
@@ -321,9 +320,8 @@ public final class Schema {
 
     /// The user's or extension's type of that oid.
     public @Nullable TypeDescriptor type(long oid) {
-        return oid == SqlType.CITEXT.oid()
-                ? AvailableExtension.citextIn(this)
-                : byOid(objects.types(), oid);
+        TypeDescriptor provided = AvailableExtension.typeIn(this, type -> type.oid() == oid);
+        return provided != null ? provided : byOid(objects.types(), oid);
     }
 
     /// As [#type], or the row type of a table.
@@ -343,8 +341,10 @@ public final class Schema {
 
     /// The user's type or row type whose arrays have that oid.
     public @Nullable TypeDescriptor typeOfElements(long arrayOid) {
-        if (arrayOid == SqlType.CITEXT.arrayOid()) {
-            return AvailableExtension.citextIn(this);
+        TypeDescriptor provided =
+                AvailableExtension.typeIn(this, type -> type.arrayOid() == arrayOid);
+        if (provided != null) {
+            return provided;
         }
         TableDescriptor table = table(arrayOid - TableDescriptor.ARRAY_OID_OFFSET);
         if (table != null) {

@@ -352,10 +352,9 @@ final class Drops {
                 .values()
                 .forEach(sequence -> dependents.addUsers(sequence.oid(), 0, described(sequence)));
         extensions.forEach(each -> dependents.addUsers(each.oid(), 0, "extension " + each.name()));
-        TypeDescriptor.ExtensionType citext = AvailableExtension.citextIn(schema);
-        if (citext != null && extensions.contains(citext.extension())) {
-            addUses(citext, schema);
-        }
+        AvailableExtension.typesIn(schema).stream()
+                .filter(type -> extensions.contains(type.extension()))
+                .forEach(type -> addUses(type, schema));
         dependents.judge(what(), statement.cascade());
         tables.values().forEach(table -> session.refusePending(table, "DROP TABLE"));
         List<TableDescriptor> referring = new ArrayList<>(dependents.tables());

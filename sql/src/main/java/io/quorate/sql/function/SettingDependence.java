@@ -9,6 +9,9 @@ public final class SettingDependence {
     private static final int AGE_OF_TIMESTAMPTZ = 1199;
     private static final int PG_PARTITION_ROOT = 3424;
 
+    private static final int HSTORE_OF_RECORD = 14019;
+    private static final int POPULATE_RECORD = 14020;
+
     private static final int QUOTE_LITERAL = 1285;
     private static final int QUOTE_NULLABLE = 1290;
     private static final int TEXT_CONCAT_ANY = 2003;
@@ -47,6 +50,8 @@ public final class SettingDependence {
         return declared == Volatility.IMMUTABLE
                 && functionOid != AGE_OF_TIMESTAMPTZ
                 && functionOid != PG_PARTITION_ROOT
+                && functionOid != HSTORE_OF_RECORD
+                && functionOid != POPULATE_RECORD
                 && functionOid != CRYPT
                 && !castsToText(functionOid);
     }

@@ -148,7 +148,8 @@ public final class PartitionHash {
         return ofBytes(text.getBytes(StandardCharsets.UTF_8), seed);
     }
 
-    private static long ofBytes(byte[] bytes, long seed) {
+    /// PostgreSQL's hash of any bytes.
+    public static long ofBytes(byte[] bytes, long seed) {
         int initial = INITIAL + bytes.length;
         int[] state = {initial + (int) (seed >>> 32), initial + (int) seed, initial};
         if (seed != 0) {

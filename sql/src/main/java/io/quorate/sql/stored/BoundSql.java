@@ -6,6 +6,8 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.Compound;
@@ -14,6 +16,7 @@ import io.quorate.sql.parse.ast.Expression.FunctionCall;
 import io.quorate.sql.parse.ast.Expression.NumberLiteral;
 import io.quorate.sql.parse.ast.Expression.StringLiteral;
 import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.type.SqlType;
@@ -200,6 +203,19 @@ public final class BoundSql {
         return isReserved(name) && ID.matcher(name.last()).matches()
                 ? Integer.parseInt(name.last())
                 : -1;
+    }
+
+    /// The name of an extension's operator. It holds the name of the extension, since its schema may be renamed.
+    static OperatorName operator(AvailableExtension extension, String symbol) {
+        return new OperatorName(List.of(SCHEMA, extension.sqlName()), symbol, 0);
+    }
+
+    /// The inverse of [#operator]; null for an ordinary name.
+    public static DatabaseDescriptor.@Nullable Extension extensionOf(
+            OperatorName name, Schema schema) {
+        return name.schema().size() == 2 && name.schema().getFirst().equals(SCHEMA)
+                ? schema.database().extension(name.schema().getLast())
+                : null;
     }
 
     /// A built-in type, a user's type or a relation's row type; 42704 if it was dropped.

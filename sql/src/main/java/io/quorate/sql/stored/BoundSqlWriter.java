@@ -2,6 +2,7 @@ package io.quorate.sql.stored;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Relation;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Turns a normalized, resolved syntax tree into bound SQL. Parts that are bound already stay as they are.
 public final class BoundSqlWriter {
@@ -94,9 +96,6 @@ public final class BoundSqlWriter {
                     Trees.mapChildren(
                             withoutExtensionSchema(call),
                             part -> isKeyword(call, part) ? part : visit(part));
-            // The schema of an extension's operator may be renamed.
-            case OperatorName name when !name.schema().equals(List.of(Schema.PG_CATALOG)) ->
-                    new OperatorName(List.of(), name.symbol(), name.position());
             case Query.SelectItem item -> item(item);
             case TableReference reference when relation != null -> relation(reference, relation);
             case FunctionTable table ->
@@ -106,8 +105,34 @@ public final class BoundSqlWriter {
                                     part instanceof TableFunction function
                                             ? function(function, resolution.entryOf(table))
                                             : part);
-            default -> Trees.mapChildren(node, this::visit);
+            default ->
+                    Trees.mapChildren(
+                            node,
+                            part ->
+                                    part instanceof OperatorName name
+                                            ? operator(name, resolution.values.get(node))
+                                            : visit(part));
         };
+    }
+
+    /// Without the schema of an extension, which may be renamed.
+    private static OperatorName operator(OperatorName name, @Nullable Expr bound) {
+        Callee callee =
+                switch (bound) {
+                    case Expr.Call call -> call.callee();
+                    case Expr.QuantifiedArray quantified -> quantified.operator();
+                    case Expr.Subquery subquery when !subquery.comparisons().isEmpty() ->
+                            subquery.comparisons().getFirst();
+                    case null, default -> null;
+                };
+        AvailableExtension extension =
+                callee == null ? null : AvailableExtension.owning(callee.oid());
+        if (extension != null) {
+            return BoundSql.operator(extension, name.symbol());
+        }
+        return name.schema().equals(List.of(Schema.PG_CATALOG))
+                ? name
+                : new OperatorName(List.of(), name.symbol(), name.position());
     }
 
     private Expression routine(int oid, Expression.FunctionCall call) {

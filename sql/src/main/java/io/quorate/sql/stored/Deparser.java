@@ -185,10 +185,13 @@ public final class Deparser {
                 yield id == null ? field : new Expression.Accessor.Field(id.currentName(schema), 0);
             }
             case Expression.BinaryOperator binary ->
-                    Normalizer.operator(
-                            binary.operator().symbol(),
+                    new Expression.BinaryOperator(
+                            operatorName(binary.operator()),
                             operand(binary.left(), binary, 0),
-                            operand(binary.right(), binary, 1));
+                            operand(binary.right(), binary, 1),
+                            0);
+            case OperatorName name when BoundSql.extensionOf(name, schema) != null ->
+                    operatorName(name);
             case Condition.Like like
                     when like.escape() == null && like.kind() != Condition.Like.Kind.SIMILAR_TO ->
                     Normalizer.operator(
@@ -299,6 +302,17 @@ public final class Deparser {
                         routine.schema(),
                         routine.name(),
                         RoutineTypes.isVisible(routine, schema, searchPath));
+    }
+
+    /// The operators of an extension are in its schema.
+    private OperatorName operatorName(OperatorName name) {
+        DatabaseDescriptor.Extension extension = BoundSql.extensionOf(name, schema);
+        String namespace =
+                extension == null
+                        ? Schema.PG_CATALOG
+                        : AvailableExtension.schemaOf(extension, schema);
+        boolean isVisible = namespace.equals(Schema.PG_CATALOG) || searchPath.contains(namespace);
+        return new OperatorName(isVisible ? List.of() : List.of(namespace), name.symbol(), 0);
     }
 
     /// The functions of an extension are in its schema.

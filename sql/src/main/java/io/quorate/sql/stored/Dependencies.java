@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
@@ -109,7 +110,8 @@ public final class Dependencies {
         boolean parses =
                 query.isBound()
                         && (mayName(query.sql(), target.oid(), schema)
-                                || AvailableExtension.mayBeCalledIn(query.sql()));
+                                || schema.database().extensions().stream()
+                                        .anyMatch(each -> each.oid() == target.oid()));
         return of(query, schema, parses).contains(target);
     }
 
@@ -162,6 +164,11 @@ public final class Dependencies {
         } else if (node instanceof Expression.FunctionCall call) {
             DatabaseDescriptor.Extension extension =
                     AvailableExtension.providing(call.name().parts(), schema);
+            if (extension != null) {
+                add(extension.oid());
+            }
+        } else if (node instanceof OperatorName name) {
+            DatabaseDescriptor.Extension extension = BoundSql.extensionOf(name, schema);
             if (extension != null) {
                 add(extension.oid());
             }

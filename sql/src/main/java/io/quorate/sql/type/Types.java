@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The table of built-in types, by OID and by name. Filled once, immutable.
@@ -15,7 +16,9 @@ public final class Types {
 
     /// The types of extensions. Their names belong to the schema that an extension is installed in.
     private static final List<SqlType> OF_EXTENSIONS =
-            List.of(SqlType.CITEXT, Objects.requireNonNull(SqlType.arrayOf(SqlType.CITEXT)));
+            ExtensionTypes.ALL.stream()
+                    .flatMap(type -> Stream.of(type, Objects.requireNonNull(SqlType.arrayOf(type))))
+                    .toList();
 
     static {
         for (SqlType type : scalars()) {

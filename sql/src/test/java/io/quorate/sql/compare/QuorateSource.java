@@ -16,10 +16,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Sessions of one engine in this process.
-final class QuorateSource implements Answer.Source {
+public final class QuorateSource implements Answer.Source {
     private final Session session;
 
-    QuorateSource(QuorateSql engine) {
+    public QuorateSource(QuorateSql engine) {
         session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
     }
 

@@ -12,9 +12,11 @@ import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.array.PartAssignment;
 import io.quorate.sql.function.array.SliceAssignment;
+import io.quorate.sql.function.extension.HstoreFunctions;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression.Accessor;
 import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
@@ -73,11 +75,12 @@ final class PartAssignmentBinder {
         List<Accessor> own = path.subList(0, SubscriptBinder.leadingSubscripts(path));
         List<Accessor> rest = path.subList(own.size(), path.size());
         boolean json = type.kind() == TypeKind.JSONB;
-        SqlType element = json ? type : type.elementWithTypmod();
-        if (element == null || (!json && !type.isArray())) {
+        boolean hstore = type.sameTypeAs(ExtensionTypes.HSTORE);
+        SqlType element = json ? type : hstore ? SqlType.TEXT : type.elementWithTypmod();
+        if (element == null || (!json && !hstore && !type.isArray())) {
             throw SubscriptBinder.noSubscripts(type, target.position());
         }
-        boolean isSlice = !json && own.stream().anyMatch(Accessor.Slice.class::isInstance);
+        boolean isSlice = type.isArray() && own.stream().anyMatch(Accessor.Slice.class::isInstance);
         SqlType part = isSlice ? type : element;
         Step inner = rest.isEmpty() ? null : step(part, rest, target, children);
         if (inner == null) {
@@ -93,6 +96,9 @@ final class PartAssignmentBinder {
                             own.getFirst() instanceof Accessor.Index index
                                     && expressions.bind(index.index()).type().category()
                                             == TypeCategory.NUMERIC);
+        } else if (hstore) {
+            children.add(subscripts.key(own));
+            assignment = HstoreFunctions.ASSIGNMENT;
         } else if (isSlice) {
             given = subscripts.bounds(own, children);
             assignment = new SliceAssignment(element.withTypmod(-1), own.size(), given);

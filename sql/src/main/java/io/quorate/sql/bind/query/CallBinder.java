@@ -230,7 +230,7 @@ final class CallBinder implements Subexpressions {
         DatabaseDescriptor.Extension extension =
                 AvailableExtension.providing(call.name().parts(), schema);
         if (AvailableExtension.isCitextOverload(call.name().parts())) {
-            return AvailableExtension.hasCitext(call.name().parts().getFirst(), schema);
+            return AvailableExtension.CITEXT.isIn(call.name().parts().getFirst(), schema);
         }
         return extension != null
                 && call.name()

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.ResolvedFunction;
@@ -15,6 +16,7 @@ import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.Accessor;
 import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.TypeKind;
@@ -23,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `array[i]`, `array[i:j]` and `jsonb['key']`.
+/// `array[i]`, `array[i:j]`, `jsonb['key']` and `hstore['key']`.
 public final class SubscriptBinder {
     /// Slices have no oid of their own; below this one each says which bounds are given.
     private static final int SLICE_OID = -1000;
@@ -42,6 +44,10 @@ public final class SubscriptBinder {
     Expr bind(Expr value, List<Accessor> accessors, int position) {
         if (value.type().kind() == TypeKind.JSONB) {
             return path(value, accessors, position);
+        }
+        if (value.type().sameTypeAs(ExtensionTypes.HSTORE)) {
+            return new OperatorBinder(expressions.binding(), coercer)
+                    .infix("->", value, key(accessors), position);
         }
         if (value.type().kind() == TypeKind.NAME
                 && accessors.size() == 1
@@ -167,6 +173,21 @@ public final class SubscriptBinder {
         }
         children.add(subscript(written));
         return true;
+    }
+
+    /// The subscript of an hstore.
+    public Expr key(List<Accessor> accessors) {
+        if (accessors.size() != 1 || !(accessors.getFirst() instanceof Accessor.Index index)) {
+            throw Errors.error(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "hstore allows only one subscript",
+                    accessors.getFirst().position());
+        }
+        return coercer.to(
+                expressions.bind(index.index()),
+                SqlType.TEXT,
+                CastContext.ASSIGNMENT,
+                index.position());
     }
 
     private Expr path(Expr value, List<Accessor> accessors, int position) {

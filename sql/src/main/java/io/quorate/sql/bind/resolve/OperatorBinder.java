@@ -8,6 +8,7 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.parse.ast.OperatorName;
+import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
@@ -45,7 +46,8 @@ public final class OperatorBinder {
                         () ->
                                 binding.functions()
                                         .operators()
-                                        .resolve(name.symbol(), null, operand.type()));
+                                        .resolve(
+                                                name.symbol(), null, operand.type(), this::exists));
         return new Expr.Call(
                 Callee.of(resolved),
                 coercer.toArguments(List.of(operand), resolved.argumentTypes(), position));
@@ -55,8 +57,14 @@ public final class OperatorBinder {
         return coercer.resolved(
                 List.of(left, right),
                 types ->
-                        binding.functions().operators().resolve(symbol, types.get(0), types.get(1)),
+                        binding.functions()
+                                .operators()
+                                .resolve(symbol, types.get(0), types.get(1), this::exists),
                 position);
+    }
+
+    private boolean exists(int operator) {
+        return AvailableExtension.provides(operator, binding.context().schema());
     }
 
     /// The way from a type to what an operator wants; null where there is nothing to do.
@@ -72,7 +80,8 @@ public final class OperatorBinder {
         String namespace = String.join(".", name.schema());
         if (!name.schema().isEmpty()
                 && !namespace.equals("pg_catalog")
-                && !AvailableExtension.hasCitext(namespace, binding.context().schema())) {
+                && BoundSql.extensionOf(name, binding.context().schema()) == null
+                && !AvailableExtension.hasOperators(namespace, binding.context().schema())) {
             throw Errors.unsupported("an operator of schema " + namespace, name.position());
         }
     }

@@ -13,6 +13,8 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
@@ -155,7 +157,19 @@ public final class RoutineCalls {
                 new WrittenArguments(types, written.names(), written.variadic()),
                 overloads,
                 mayBeBuiltIn ? binding.functions() : null,
-                path.indexOf(Schema.PG_CATALOG));
+                builtInRank(path));
+    }
+
+    /// The functions of an extension have the place of its schema, or the last if that is not on the path.
+    private int builtInRank(List<String> path) {
+        DatabaseDescriptor.Extension extension =
+                AvailableExtension.providing(call.name().parts(), schema);
+        if (extension == null) {
+            return path.indexOf(Schema.PG_CATALOG);
+        }
+        String namespace = AvailableExtension.schemaOf(extension, schema);
+        int rank = path.indexOf(namespace);
+        return rank >= 0 || namespace.equals(Schema.PG_CATALOG) ? rank : path.size();
     }
 
     /// The type of an argument. A child table's row counts as that of the nearest table above it that an overload takes,

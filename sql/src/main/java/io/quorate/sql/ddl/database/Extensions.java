@@ -15,7 +15,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ExtensionTypes;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,10 +63,10 @@ public final class Extensions {
                                 namespaceOid(
                                         namespace == null ? session.creationSchema() : namespace,
                                         changes.known()));
-        if (available == AvailableExtension.CITEXT) {
-            changes.requireExtensionTypes();
+        changes.requireKnownEverywhere(available);
+        if (ExtensionTypes.ALL.stream().anyMatch(type -> type.name().equals(name))) {
             UserTypes.free(
-                    new QualifiedName(List.of(SqlType.CITEXT.name()), 0),
+                    new QualifiedName(List.of(name), 0),
                     AvailableExtension.schemaOf(extension, changes.known()),
                     changes.known());
         }

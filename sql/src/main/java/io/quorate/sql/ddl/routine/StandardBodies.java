@@ -16,7 +16,7 @@ import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.routine.ParameterVariables;
 import io.quorate.sql.routine.TypedRoutine;
-import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ExtensionTypes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class StandardBodies {
             statements.add(bound.text());
             bound.targets().stream()
                     .filter(target ->
-                            (target.oid() >= FIRST_ASSIGNED || target.oid() == SqlType.CITEXT.oid())
+                            (target.oid() >= FIRST_ASSIGNED || ExtensionTypes.has(target.oid()))
                                     && target.oid() != routine.oid())
                     .forEach(target ->
                             uses.add(new RoutineDescriptor.Use(target.oid(), target.column())));

@@ -349,10 +349,8 @@ public final class SchemaTransaction {
         }
     }
 
-    public void requireExtensionTypes() {
-        if (manager.env().clusterVersion() < AvailableExtension.TYPES_CLUSTER_VERSION) {
-            throw AvailableExtension.clusterTooOld();
-        }
+    public void requireKnownEverywhere(AvailableExtension extension) {
+        extension.requireClusterVersion(manager.env().clusterVersion());
     }
 
     public void requireNullsNotDistinct() {

@@ -20,6 +20,7 @@ import io.quorate.sql.parse.ast.TableStatement.PartitionBound;
 import io.quorate.sql.parse.ast.TableStatement.PartitionBy;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.partition.PartitionHash;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -73,6 +74,11 @@ public final class PartitionBounds {
             if (strategy == Strategy.HASH && !PartitionHash.supports(type)) {
                 throw DdlErrors.unsupported(
                         "hash partitioning by type " + type.format(), element.position());
+            }
+            // The condition of a range is written with `<` and `>=`, which hstore lacks.
+            if (strategy == Strategy.RANGE && type.sameTypeAs(ExtensionTypes.HSTORE)) {
+                throw DdlErrors.unsupported(
+                        "range partitioning by type hstore", element.position());
             }
         }
         return new Partitioning(strategy, keys, List.of());

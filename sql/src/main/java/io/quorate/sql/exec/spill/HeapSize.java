@@ -7,6 +7,7 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.datetime.ZonedTime;
+import io.quorate.sql.type.hstore.Hstore;
 import io.quorate.sql.type.network.Inet;
 import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.value.Multirange;
@@ -60,6 +61,7 @@ public final class HeapSize {
             case SqlArray array -> of(array);
             case TypedDatum field -> SMALL_OBJECT + of(field.value());
             case Json json -> json.heapBytes();
+            case Hstore hstore -> hstore.heapBytes();
             case Inet _ -> BOX + 24;
             case Multirange multirange -> SMALL_OBJECT + ofList(multirange.ranges());
             case Range range ->

@@ -11,6 +11,8 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.sql.type.hstore.Hstore;
+import io.quorate.sql.type.hstore.HstoreCasts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +30,9 @@ record ToJson(SessionFormat format) {
     Json value(SqlType type, @Nullable Object value) {
         if (value == null) {
             return Json.Null.INSTANCE;
+        }
+        if (value instanceof Hstore hstore) {
+            return HstoreCasts.toJsonb(hstore, false);
         }
         return switch (type.kind()) {
             case BOOL -> Json.of((Boolean) value);
@@ -90,6 +95,10 @@ record ToJson(SessionFormat format) {
             out.append("null");
             return;
         }
+        if (value instanceof Hstore hstore) {
+            out.append(HstoreCasts.toJson(hstore, false));
+            return;
+        }
         switch (type.kind()) {
             case BOOL -> out.append(value);
             case INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC -> {
@@ -140,7 +149,7 @@ record ToJson(SessionFormat format) {
         boolean scalar =
                 switch (type.kind()) {
                     case ARRAY, RECORD, JSON, JSONB -> false;
-                    default -> true;
+                    default -> !(value instanceof Hstore);
                 };
         if (!scalar) {
             throw FunctionErrors.invalidParameter(

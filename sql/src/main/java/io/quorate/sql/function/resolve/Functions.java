@@ -16,6 +16,7 @@ import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.function.resolve.Candidates.Candidate;
 import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.cast.Casts;
@@ -183,7 +184,10 @@ public final class Functions {
         if (arguments.size() != 1) {
             return null;
         }
-        SqlType target = Types.byName(name);
+        SqlType target =
+                name.equals(ExtensionTypes.HSTORE.name())
+                        ? ExtensionTypes.HSTORE
+                        : Types.byName(name);
         SqlType source = arguments.getFirst();
         if (target == null || !Casts.canCoerce(source, target, CastContext.EXPLICIT)) {
             return null;
@@ -207,6 +211,13 @@ public final class Functions {
             result = settled.actual(result);
         }
         types = rearranged ? types : withActualAny(types, arguments);
+        if (routine instanceof SqlFunction function
+                && !function.strict()
+                && types.equals(List.of(SqlType.RECORD))
+                && arguments.getFirst().hasKnownFields()) {
+            // Only its type says which fields a NULL has.
+            types = arguments;
+        }
         return switch (routine) {
             case AggregateFunction aggregate -> new ResolvedAggregate(aggregate, types, result);
             case WindowFunction window -> new ResolvedWindow(window, types, result);

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The operators, and which of them an expression means. Immutable.
@@ -40,9 +41,16 @@ public final class Operators {
     ///
     /// @param left null for a prefix operator
     public ResolvedOperator resolve(String symbol, @Nullable SqlType left, SqlType right) {
+        return resolve(symbol, left, right, _ -> true);
+    }
+
+    /// @param exists by oid; false for the operators of an extension that is not installed
+    public ResolvedOperator resolve(
+            String symbol, @Nullable SqlType left, SqlType right, IntPredicate exists) {
         List<SqlType> arguments = left == null ? List.of(right) : List.of(left, right);
         List<Candidate<SqlOperator>> candidates =
-                (left == null ? prefix : binary).getOrDefault(symbol, List.of());
+                new ArrayList<>((left == null ? prefix : binary).getOrDefault(symbol, List.of()));
+        candidates.removeIf(each -> !exists.test(each.routine().oid()));
         Candidate<SqlOperator> exact = Candidates.exact(candidates, likeTheOther(arguments));
         if (exact != null) {
             return resolved(exact, arguments);

@@ -1,6 +1,8 @@
 package io.quorate.sql.inverted.opclass;
 
 import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.type.ExtensionTypes;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,44 @@ public final class OperatorClasses {
         // Text search.
 
         // pg_trgm and hstore.
+        TrigramOps trigrams = new TrigramOps();
+        all.add(
+                new OperatorClass(
+                        13_950,
+                        OperatorClass.GIN,
+                        "gin_trgm_ops",
+                        SqlType.TEXT,
+                        false,
+                        "pg_trgm",
+                        trigrams));
+        all.add(
+                new OperatorClass(
+                        13_951,
+                        OperatorClass.GIST,
+                        "gist_trgm_ops",
+                        SqlType.TEXT,
+                        false,
+                        "pg_trgm",
+                        trigrams));
+        HstoreOps pairs = new HstoreOps();
+        all.add(
+                new OperatorClass(
+                        13_952,
+                        OperatorClass.GIN,
+                        "gin_hstore_ops",
+                        ExtensionTypes.HSTORE,
+                        true,
+                        "hstore",
+                        pairs));
+        all.add(
+                new OperatorClass(
+                        13_953,
+                        OperatorClass.GIST,
+                        "gist_hstore_ops",
+                        ExtensionTypes.HSTORE,
+                        true,
+                        "hstore",
+                        pairs));
 
         return List.copyOf(all);
     }

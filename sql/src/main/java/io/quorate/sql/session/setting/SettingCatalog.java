@@ -8,6 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.session.setting.ValueRule.Input;
+import io.quorate.sql.trigram.Similarity;
 import io.quorate.sql.type.datetime.Zones;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,6 +92,9 @@ final class SettingCatalog {
                 "plan_cache_mode",
                 "auto",
                 oneOf("auto", "force_generic_plan", "force_custom_plan"));
+        for (Similarity measure : Similarity.values()) {
+            applied(measure.setting(), measure.defaultThreshold(), new NumberRule(false, "", 0, 1));
+        }
         applied("read_consistency", "leader", oneOf("leader", "follower", "stale"));
         applied("search_path", "\"$user\", public", TEXT);
         applied("statement_forwarding", "on", bool());

@@ -90,12 +90,11 @@ public final class DependFamily {
                     new Address(CommentTarget.EXTENSION, extension.oid(), 0),
                     AvailableExtension.schemaOf(extension, schema));
         }
-        TypeDescriptor.ExtensionType citext = AvailableExtension.citextIn(schema);
-        if (citext != null) {
-            ofType(citext);
+        for (TypeDescriptor.ExtensionType provided : AvailableExtension.typesIn(schema)) {
+            ofType(provided);
             add(
-                    type(citext.oid()),
-                    new Address(CommentTarget.EXTENSION, citext.extension().oid(), 0),
+                    type(provided.oid()),
+                    new Address(CommentTarget.EXTENSION, provided.extension().oid(), 0),
                     MEMBER);
         }
         schema.types().forEach(this::ofType);

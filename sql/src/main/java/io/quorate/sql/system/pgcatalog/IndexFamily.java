@@ -1,6 +1,7 @@
 package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Deferral;
@@ -18,6 +19,7 @@ import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Resources;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.TypeTable;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlArray;
@@ -32,15 +34,16 @@ import org.jspecify.annotations.Nullable;
 
 /// pg_index, pg_constraint and what indexes are made of: access methods, operator classes.
 public final class IndexFamily {
-    /// The oid of the operator class of `citext`, and of its family.
-    private static final long CITEXT_OPS = 13_702;
+    /// The B-tree operator class of an extension's type, and its family, have the oid after that of its array type.
+    private static final long CLASS_OID_OFFSET = 2;
 
     private final TypeTable types;
     private final Map<Long, Long> operatorClasses = new LinkedHashMap<>();
 
     public IndexFamily(TypeTable types) {
         this.types = types;
-        operatorClasses.put((long) SqlType.CITEXT.oid(), CITEXT_OPS);
+        ExtensionTypes.ALL.forEach(
+                type -> operatorClasses.put((long) type.oid(), type.oid() + CLASS_OID_OFFSET));
         for (String[] row : Resources.table("operator-classes.tsv")) {
             if (row[4].equals("t")) {
                 operatorClasses.put(Long.parseLong(row[3]), Long.parseLong(row[0]));
@@ -322,15 +325,15 @@ public final class IndexFamily {
     }
 
     private static void classes(Schema schema, RowSet rows) {
-        if (schema.type(SqlType.CITEXT.oid()) != null) {
+        for (TypeDescriptor type : AvailableExtension.typesIn(schema)) {
             rows.row()
-                    .set("oid", CITEXT_OPS)
+                    .set("oid", type.oid() + CLASS_OID_OFFSET)
                     .set("opcmethod", Oids.BTREE)
-                    .set("opcname", "citext_ops")
+                    .set("opcname", className(type))
                     .set("opcnamespace", Oids.PG_CATALOG)
                     .set("opcowner", Oids.SUPERUSER)
-                    .set("opcfamily", CITEXT_OPS)
-                    .set("opcintype", SqlType.CITEXT.oid())
+                    .set("opcfamily", type.oid() + CLASS_OID_OFFSET)
+                    .set("opcintype", type.oid())
                     .set("opcdefault", true);
         }
         for (String[] row : Resources.table("operator-classes.tsv")) {
@@ -347,12 +350,18 @@ public final class IndexFamily {
         AccessMethods.classes(schema, rows);
     }
 
+    private static String className(TypeDescriptor type) {
+        return type.oid() == ExtensionTypes.HSTORE.oid()
+                ? "btree_hstore_ops"
+                : type.name() + "_ops";
+    }
+
     private static void families(Schema schema, RowSet rows) {
-        if (schema.type(SqlType.CITEXT.oid()) != null) {
+        for (TypeDescriptor type : AvailableExtension.typesIn(schema)) {
             rows.row()
-                    .set("oid", CITEXT_OPS)
+                    .set("oid", type.oid() + CLASS_OID_OFFSET)
                     .set("opfmethod", Oids.BTREE)
-                    .set("opfname", "citext_ops")
+                    .set("opfname", className(type))
                     .set("opfnamespace", Oids.PG_CATALOG)
                     .set("opfowner", Oids.SUPERUSER);
         }

@@ -2,6 +2,7 @@ package io.quorate.sql.system.pgcatalog;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Routine;
@@ -11,6 +12,7 @@ import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
@@ -148,7 +150,7 @@ public final class RoutineFamily {
     private void operators(Schema schema, RowSet rows) {
         for (SqlOperator operator : functions.operators().all()) {
             SqlType left = operator.left();
-            if (!areInstalled(operator.function().argumentTypes(), schema)) {
+            if (!isInstalled(operator.function(), schema)) {
                 continue;
             }
             rows.row()
@@ -191,13 +193,18 @@ public final class RoutineFamily {
     }
 
     private List<Routine> installed(Schema schema) {
-        return functions.all().stream()
-                .filter(each -> areInstalled(each.argumentTypes(), schema))
-                .toList();
+        return functions.all().stream().filter(each -> isInstalled(each, schema)).toList();
+    }
+
+    private static boolean isInstalled(Routine routine, Schema schema) {
+        return AvailableExtension.provides(routine.oid(), schema)
+                && areInstalled(routine.argumentTypes(), schema);
     }
 
     /// False if one is the type of an extension that the database lacks.
     private static boolean areInstalled(List<SqlType> types, Schema schema) {
-        return !types.contains(SqlType.CITEXT) || schema.type(SqlType.CITEXT.oid()) != null;
+        return types.stream()
+                .allMatch(
+                        type -> !ExtensionTypes.has(type.oid()) || schema.type(type.oid()) != null);
     }
 }

@@ -40,10 +40,7 @@ public final class TypeFamily {
             type(rows, type, types.of(type));
         }
         type(rows, RoutineTypes.TRIGGER, TypeTable.TRIGGER);
-        TypeDescriptor citext = AvailableExtension.citextIn(schema);
-        if (citext != null) {
-            userType(schema, citext, rows);
-        }
+        AvailableExtension.typesIn(schema).forEach(type -> userType(schema, type, rows));
         for (TypeDescriptor made : schema.types()) {
             RowSet.Row row = userType(schema, made, rows);
             if (made instanceof TypeDescriptor.DomainType domain) {

@@ -1,6 +1,7 @@
 package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Types;
@@ -71,6 +72,10 @@ public final class TypeTable {
     static final Entry COMPOSITE =
             new Entry(false, "c", "d", "x", 0, 0, new Support(2290, 2291, 2402, 2403, 0, 0, 0, 0));
 
+    /// Its functions are those of `text`: clients ask only whether it has any.
+    private static final Entry HSTORE =
+            new Entry(false, "b", "i", "x", 0, 0, new Support(46, 47, 2414, 2415, 0, 0, 0, 0));
+
     /// That of arrays of a user's type.
     public static Entry ofArray(long element) {
         return new Entry(
@@ -90,6 +95,9 @@ public final class TypeTable {
         }
         if (type.kind() == TypeKind.CITEXT) {
             return of(SqlType.TEXT);
+        }
+        if (type.sameTypeAs(ExtensionTypes.HSTORE)) {
+            return HSTORE;
         }
         if (type.hasKnownFields()) {
             return COMPOSITE;

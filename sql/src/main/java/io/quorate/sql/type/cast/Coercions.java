@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.Coercion;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlArray;
@@ -19,6 +20,8 @@ import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.encoding.BitStrings;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.encoding.TypmodCoercion;
+import io.quorate.sql.type.hstore.Hstore;
+import io.quorate.sql.type.hstore.HstoreCasts;
 import io.quorate.sql.type.network.Inet;
 import io.quorate.sql.type.network.InetText;
 import io.quorate.sql.type.numeric.NumberText;
@@ -176,10 +179,12 @@ final class Coercions {
             case TIMETZ -> pure(value -> ((ZonedTime) value).micros());
             case VECTOR -> pure(value -> ((SqlArray) value));
             case JSONB -> ofJson(target);
-            case CUSTOM -> ofAddress(target);
+            case CUSTOM ->
+                    source.sameTypeAs(ExtensionTypes.HSTORE) ? ofHstore(target) : ofAddress(target);
+            case ARRAY -> pure(value -> HstoreCasts.ofArray((SqlArray) value));
             case RANGE -> pure(value -> Multirange.of(target, List.of((Range) value)));
             case MULTIRANGE -> throw noWay(source, target);
-            case UNKNOWN, BYTEA, UUID, ENUM, JSON, JSONPATH, ARRAY, RECORD, VOID, PSEUDO ->
+            case UNKNOWN, BYTEA, UUID, ENUM, JSON, JSONPATH, RECORD, VOID, PSEUDO ->
                     throw noWay(source, target);
         };
     }
@@ -319,6 +324,12 @@ final class Coercions {
     }
 
     /// Of a scalar by itself of the right kind.
+    private static Coercion ofHstore(SqlType target) {
+        return target.kind() == TypeKind.JSON
+                ? pure(value -> HstoreCasts.toJson((Hstore) value, false))
+                : pure(value -> HstoreCasts.toJsonb((Hstore) value, false));
+    }
+
     private static Coercion ofJson(SqlType target) {
         if (target.kind() == TypeKind.BOOL) {
             return pure(value -> {

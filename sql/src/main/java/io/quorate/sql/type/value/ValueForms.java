@@ -1,9 +1,11 @@
 package io.quorate.sql.type.value;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueForm;
+import io.quorate.sql.type.hstore.HstoreForm;
 import io.quorate.sql.type.network.InetForm;
 import io.quorate.sql.type.network.MacAddressForm;
 import java.util.Map;
@@ -12,6 +14,7 @@ import java.util.Map;
 public final class ValueForms {
     private static final Map<Integer, ValueForm<?>> FORMS =
             Map.of(
+                    ExtensionTypes.HSTORE.oid(), new HstoreForm(),
                     NetworkTypes.INET.oid(), new InetForm(NetworkTypes.INET),
                     NetworkTypes.CIDR.oid(), new InetForm(NetworkTypes.CIDR),
                     NetworkTypes.MACADDR.oid(), new MacAddressForm(NetworkTypes.MACADDR),

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
@@ -66,6 +67,8 @@ class ForwardingTest {
             json | {"b": 1,  "a": [null], "b": 2}
             jsonb | {"b": 1.10, "a": [null]}
             jsonpath | strict $.a[*] ? (@ > 1)
+            hstore | a=>1, "b c"=>NULL
+            hstore[] | {a=>1,NULL}
             inet | 2001:db8::1/64
             cidr | 10.0.0.0/8
             macaddr | 08:00:2b:01:02:03
@@ -110,6 +113,8 @@ class ForwardingTest {
                     """
                     CREATE SCHEMA forwarding;
                     SET search_path = forwarding;
+                    CREATE EXTENSION hstore;
+                    CREATE EXTENSION pg_trgm;
                     CREATE TYPE mood AS ENUM ('sad', 'ok');
                     CREATE TYPE pair AS (n int, t text);
                     CREATE DOMAIN positive AS int CHECK (VALUE > 0);
@@ -234,6 +239,23 @@ class ForwardingTest {
                         });
         assertThat(rows).hasSize(4);
         assertThat(rows.getFirst()).contains("|12.35|", "|grüße 𝄞|", "|items|mood|", "|sad|");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1, 5", "0.9, 0"})
+    void theSimilarityThresholdIsTheGateways(String threshold, String count) throws Exception {
+        List<String> rows =
+                same(
+                        Map.of(),
+                        1,
+                        connection -> {
+                            Rows.execute(
+                                    connection, "SET pg_trgm.similarity_threshold = " + threshold);
+                            return Rows.query(
+                                    connection,
+                                    "SELECT count(*) FROM items WHERE ('item ' || id) % 'its'");
+                        });
+        assertThat(rows).containsExactly(count);
     }
 
     @Test

@@ -33,6 +33,7 @@ final class ClusterVersionTest {
                             ROUTINES,
                             "CREATE FUNCTION s.f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END'"
                                     + "; CREATE TRIGGER g AFTER INSERT ON s.t EXECUTE FUNCTION s.f()"),
+                    new Case("extension \"hstore\" needs", "CREATE EXTENSION hstore SCHEMA s"),
                     new Case(ROW_SECURITY, "CREATE POLICY p ON s.t USING (true)"),
                     new Case(ROW_SECURITY, "ALTER TABLE s.t ENABLE ROW LEVEL SECURITY"),
                     new Case(ROW_SECURITY, "ALTER TABLE s.t FORCE ROW LEVEL SECURITY"),
@@ -45,6 +46,8 @@ final class ClusterVersionTest {
     private static final List<Case> OTHER_WAYS =
             List.of(
                     new Case(ROUTINES, "CREATE OR REPLACE FUNCTION s.f() RETURNS int RETURN 1"),
+                    new Case("extension \"pg_trgm\" needs", "CREATE EXTENSION pg_trgm"),
+                    new Case("extension \"unaccent\" needs", "CREATE EXTENSION unaccent"),
                     new Case(ROUTINES, "CREATE FUNCTION pg_temp.f() RETURNS int RETURN 1"),
                     new Case(ROUTINES, "DO 'BEGIN CREATE FUNCTION s.f() RETURNS int RETURN 1;END'"),
                     new Case(

@@ -1,0 +1,5 @@
+/// The functions of the extensions `hstore`, `pg_trgm` and `unaccent`.
+@NullMarked
+package io.quorate.sql.function.extension;
+
+import org.jspecify.annotations.NullMarked;

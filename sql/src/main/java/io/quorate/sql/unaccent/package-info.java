@@ -1,0 +1,5 @@
+/// The mapping of the extension `unaccent`.
+@NullMarked
+package io.quorate.sql.unaccent;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,103 @@
+package io.quorate.sql.extension;
+
+import static io.quorate.sql.extension.ExtensionInputs.quoted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sql.compare.Answer;
+import io.quorate.sql.compare.Chance;
+import io.quorate.sql.compare.PostgresServer;
+import io.quorate.sql.compare.QuorateSource;
+import io.quorate.sql.script.LoneNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+
+/// Generated calls, and every character, give a live PostgreSQL's answers.
+final class ExtensionAnswersTest {
+    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final boolean IS_FULL = Boolean.getBoolean("quorate.full");
+    private static final int ROUNDS = Integer.getInteger("quorate.queries", IS_FULL ? 10_000 : 100);
+
+    /// The short form leaves out ideographs, Hangul and the later planes.
+    private static final String CHARACTERS =
+            IS_FULL
+                    ? "generate_series(1, 1114111) i WHERE i NOT BETWEEN 55296 AND 57343"
+                    : "generate_series(1, 65535) i WHERE (i < 13312 OR i BETWEEN 42128 AND 44031 OR i > 63743)";
+
+    private static final String SIMILARITIES =
+            """
+            SELECT show_trgm(a), similarity(a, b), word_similarity(a, b), strict_word_similarity(a, b),
+                a % b, a <% b, a %> b, a <<% b, a %>> b, a <-> b, a <<-> b, a <->> b, a <<<-> b, a <->>> b\
+            """;
+
+    private static final String HSTORES =
+            """
+            SELECT a::text, (a || b)::text, (a - b)::text, (a - keys)::text, slice(a, keys)::text, a -> keys, a ?& keys,
+                a ?| keys, a @> b, a <@ b, a = b, hstore_cmp(a, b), hstore_hash(a), hstore_send(a), %# a,
+                hstore_to_json_loose(a), hstore_to_jsonb_loose(a), to_jsonb(a)\
+            """;
+
+    @Test
+    void answersAreThoseOfPostgres() throws IOException, InterruptedException {
+        Optional<PostgresServer> found = PostgresServer.start();
+        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
+        try (PostgresServer server = found.get();
+                Answer.Source postgres = server.connect();
+                Answer.Source quorate = new QuorateSource(new LoneNode().engine())) {
+            for (String extension : List.of("hstore", "pg_trgm", "unaccent")) {
+                assertThat(postgres.ask("CREATE EXTENSION " + extension))
+                        .isInstanceOf(Answer.Rows.class);
+                assertThat(quorate.ask("CREATE EXTENSION " + extension))
+                        .isInstanceOf(Answer.Rows.class);
+            }
+            for (String query : queries()) {
+                Answer expected = postgres.ask(query);
+                Answer actual = quorate.ask(query);
+                String shown = "-Dquorate.seed=" + SEED + ": " + query;
+                if (expected instanceof Answer.Rows rows && actual instanceof Answer.Rows ours) {
+                    assertThat(ours.rows()).as(shown).containsExactlyElementsOf(rows.rows());
+                    assertThat(ours.types()).as(shown).isEqualTo(rows.types());
+                } else {
+                    // Only the syntax of an hstore may be invalid. PostgreSQL 15 has no code for
+                    // that.
+                    assertThat(expected).as(shown).asString().startsWith("ERROR XX000");
+                    assertThat(actual).as(shown).asString().startsWith("ERROR 42601");
+                }
+            }
+        }
+    }
+
+    private static List<String> queries() {
+        List<String> queries = new ArrayList<>();
+        queries.add(
+                "SELECT i, unaccent(chr(i)) FROM (SELECT i FROM "
+                        + CHARACTERS
+                        + " OFFSET 0) t WHERE unaccent(chr(i)) <> chr(i) ORDER BY i");
+        // Unicode 16 gave two old letters an upper case, which ILIKE knows and so an index must.
+        queries.add(
+                "SELECT i / 64, md5(string_agg(show_trgm(chr(i))::text, '' ORDER BY i)) FROM "
+                        + CHARACTERS
+                        + " AND i NOT IN (42955, 42972) GROUP BY 1 ORDER BY 1");
+        for (int round = 0; round < ROUNDS; round++) {
+            ExtensionInputs inputs = new ExtensionInputs(new Chance(SEED, round));
+            queries.add(
+                    SIMILARITIES
+                            + " FROM (VALUES (%s, %s)) t (a, b)"
+                                    .formatted(
+                                            quoted(inputs.text()),
+                                            quoted(inputs.text() + inputs.text())));
+            queries.add("SELECT %s::hstore::text".formatted(quoted(inputs.hstoreSyntax())));
+            queries.add(
+                    HSTORES
+                            + " FROM (VALUES (%s::hstore, %s::hstore, %s::text[])) t (a, b, keys)"
+                                    .formatted(
+                                            quoted(inputs.hstore()),
+                                            quoted(inputs.hstore()),
+                                            quoted(inputs.words())));
+        }
+        return queries;
+    }
+}
