@@ -59,6 +59,9 @@ INSERT INTO "Odd Name"."every type" VALUES
      '10.0.0.1/8', '08:00:2b:01:02:03', '[1,5)', '{[2024-01-01,2024-02-01)}');
 INSERT INTO "Odd Name"."every type" DEFAULT VALUES;
 
+CREATE TABLE searched (words tsvector, query tsquery DEFAULT 'a & !b', CHECK (words @@ query));
+INSERT INTO searched VALUES ($$a:1A,3 'b''\\c':2$$, 'a:* <2> a');
+
 CREATE TABLE point2 (x int, y int);
 CREATE TABLE a_shape (corner point2, corners point2[]);
 INSERT INTO a_shape VALUES ((1, 2), ARRAY[(3, 4)::point2]);

@@ -77,6 +77,11 @@ public record Callee(
         return implementation instanceof RoutineImplementation;
     }
 
+    /// Whether a call may run statements of its own.
+    public boolean runsStatements() {
+        return isUserDefined() || SettingDependence.runsQuery(oid);
+    }
+
     /// Whether it is the operator with this symbol.
     public boolean isOperator(String symbol) {
         return operator != null && operator.symbol().equals(symbol);

@@ -165,7 +165,7 @@ public final class Exprs {
 
     /// Whether it calls a user's function, which may run statements. Looks not into subqueries.
     public static boolean callsRoutine(Expr expr) {
-        return any(expr, each -> each instanceof Call call && call.callee().isUserDefined());
+        return any(expr, each -> each instanceof Call call && call.callee().runsStatements());
     }
 
     public static boolean containsSubquery(Expr expr) {

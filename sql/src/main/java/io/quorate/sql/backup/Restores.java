@@ -20,6 +20,7 @@ import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.catalog.TypeVersions;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.row.Keys;
@@ -162,6 +163,7 @@ final class Restores {
                                         + Inheritance.CLUSTER_VERSION)
                         .withHint("Upgrade all nodes first.");
             }
+            TypeVersions.check(restored, env.clusterVersion());
             return restored.tables().stream()
                     .flatMap(table -> Keys.prefixesOf(table).stream())
                     .distinct()

@@ -2,7 +2,10 @@ package io.quorate.sql.function;
 
 import io.quorate.common.env.RandomSource;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeErrors;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What a function takes from the session that calls it. Times are microseconds since 2000-01-01
@@ -64,6 +67,18 @@ public interface CallContext {
 
     /// Runs a user's routine, as [Implementation#call] does a built-in one.
     @Nullable Object callRoutine(int oid, Signature signature, @Nullable Object[] arguments);
+
+    /// Runs a query for a built-in function. It sees what the calling statement sees, and cannot write.
+    ///
+    /// @param columns the types that it must return
+    /// @param mismatch the message of the error 22023 if it returns others
+    default void forEachRow(
+            String query,
+            List<SqlType> columns,
+            String mismatch,
+            Consumer<@Nullable Object[]> action) {
+        throw TypeErrors.unsupported("a function that runs a query cannot be called here");
+    }
 
     LockCalls locks();
 

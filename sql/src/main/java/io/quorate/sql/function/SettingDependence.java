@@ -20,6 +20,10 @@ public final class SettingDependence {
     /// It waits for a CPU slot of its session, and would hold up a region's scan.
     private static final int CRYPT = 13644;
 
+    private static final int TS_REWRITE_BY_QUERY = 3685;
+    private static final int TS_STAT = 3689;
+    private static final int TS_STAT_WITH_WEIGHTS = 3690;
+
     private SettingDependence() {}
 
     /// The volatility of one call. `text || any` and its kin are declared stable, but PostgreSQL inlines them as casts
@@ -54,6 +58,13 @@ public final class SettingDependence {
                 && functionOid != POPULATE_RECORD
                 && functionOid != CRYPT
                 && !castsToText(functionOid);
+    }
+
+    /// Whether the function runs a query that it is given, by [CallContext#forEachRow].
+    public static boolean runsQuery(int functionOid) {
+        return functionOid == TS_REWRITE_BY_QUERY
+                || functionOid == TS_STAT
+                || functionOid == TS_STAT_WITH_WEIGHTS;
     }
 
     private static boolean castsToText(int functionOid) {

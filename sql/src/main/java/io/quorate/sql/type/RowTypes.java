@@ -2,6 +2,7 @@ package io.quorate.sql.type;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The record types whose fields have names: the results of functions with several OUT parameters.
@@ -52,7 +53,19 @@ public final class RowTypes {
                             List.of(
                                     new Field("name", SqlType.TEXT),
                                     new Field("size", SqlType.INT8),
-                                    new Field("modification", SqlType.TIMESTAMPTZ))));
+                                    new Field("modification", SqlType.TIMESTAMPTZ))),
+                    new Anonymous(
+                            "lexeme",
+                            List.of(
+                                    new Field("lexeme", SqlType.TEXT),
+                                    new Field("positions", arrayOf(SqlType.INT2)),
+                                    new Field("weights", arrayOf(SqlType.TEXT)))),
+                    new Anonymous(
+                            "word_statistics",
+                            List.of(
+                                    new Field("word", SqlType.TEXT),
+                                    new Field("ndoc", SqlType.INT4),
+                                    new Field("nentry", SqlType.INT4))));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(
@@ -92,6 +105,10 @@ public final class RowTypes {
         return type.sameTypeAs(SqlType.RECORD) && type.typmod() >= 0
                 ? ANONYMOUS.get(type.typmod()).fields()
                 : FIELDS.get(type.oid());
+    }
+
+    private static SqlType arrayOf(SqlType element) {
+        return Objects.requireNonNull(SqlType.arrayOf(element));
     }
 
     private static SqlType rowType(int oid, String name) {

@@ -19,6 +19,16 @@ public abstract class ValueForm<V> {
     /// 22P03 where the bytes are none of a value.
     public abstract V read(ByteReader in);
 
+    /// Reads what [#write] stored, which is all that remains. It need not be checked like a client's bytes.
+    public V readStored(ByteReader in) {
+        return read(in);
+    }
+
+    /// Whether a key holds the whole value.
+    public boolean hasExactKeys() {
+        return true;
+    }
+
     /// In the order of the values, and so that no key is the beginning of another.
     public abstract void writeKey(V value, ByteWriter out);
 

@@ -16,6 +16,9 @@ import io.quorate.sql.type.encoding.TypmodCoercion;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.network.Inet;
 import io.quorate.sql.type.numeric.Numeric;
+import io.quorate.sql.type.textsearch.TsQuery;
+import io.quorate.sql.type.textsearch.TsVector;
+import io.quorate.sql.type.textsearch.TsVectorBuilder;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
@@ -71,6 +74,8 @@ class StoredFormsTest {
                 NetworkTypes.CIDR,
                 NetworkTypes.MACADDR,
                 NetworkTypes.MACADDR8,
+                TextSearchTypes.TSVECTOR,
+                TextSearchTypes.TSQUERY,
                 RangeTypes.INT4RANGE,
                 RangeTypes.NUMRANGE,
                 RangeTypes.TSTZRANGE,
@@ -200,7 +205,12 @@ class StoredFormsTest {
             case UUID -> new UUID(bits, random.nextLong());
             case JSONB -> aJson(random, 3);
             case ARRAY -> anArray(type, random);
-            case CUSTOM -> anAddress(type, random, bits);
+            case CUSTOM ->
+                    type.sameTypeAs(TextSearchTypes.TSVECTOR)
+                            ? aVector(random)
+                            : type.sameTypeAs(TextSearchTypes.TSQUERY)
+                                    ? TsQuery.of(aQuery(random, 2))
+                                    : anAddress(type, random, bits);
             case RANGE -> aRange(type, random);
             case MULTIRANGE -> {
                 List<Range> ranges = new ArrayList<>();
@@ -295,6 +305,36 @@ class StoredFormsTest {
                         ? new Inet(true, prefixBits, bits, random.nextLong())
                         : new Inet(false, prefixBits, bits << 32, 0);
         return type.sameTypeAs(NetworkTypes.CIDR) ? inet.network() : inet;
+    }
+
+    private static TsVector aVector(Random random) {
+        TsVectorBuilder builder = new TsVectorBuilder();
+        for (int i = random.nextInt(4); i > 0; i--) {
+            String lexeme = aLexeme(random);
+            builder.add(lexeme);
+            for (int n = random.nextInt(3); n > 0; n--) {
+                builder.add(lexeme, 1 + random.nextInt(3) * 9_000, random.nextInt(4));
+            }
+        }
+        return builder.build();
+    }
+
+    private static TsQuery.Node aQuery(Random random, int depth) {
+        int kind = depth == 0 ? 0 : random.nextInt(5);
+        if (kind == 0) {
+            return new TsQuery.Term(aLexeme(random), random.nextInt(16), random.nextBoolean());
+        }
+        TsQuery.Node left = aQuery(random, depth - 1);
+        return switch (kind) {
+            case 1 -> new TsQuery.Not(left);
+            case 2 -> TsQuery.Binary.and(left, aQuery(random, depth - 1));
+            case 3 -> TsQuery.Binary.or(left, aQuery(random, depth - 1));
+            default -> TsQuery.Binary.phrase(left, aQuery(random, 0), random.nextInt(3));
+        };
+    }
+
+    private static String aLexeme(Random random) {
+        return random.nextInt(4) > 0 ? "a".repeat(1 + random.nextInt(2)) : "'" + aText(random);
     }
 
     private static Range aRange(SqlType type, Random random) {

@@ -24,6 +24,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.TypeVersions;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
@@ -534,6 +535,7 @@ public final class SchemaTransaction {
         if (table.indexes().stream().anyMatch(index -> !index.attributes().isEmpty())) {
             requireIndexAttributes();
         }
+        TypeVersions.check(table, manager.env().clusterVersion());
         TableDescriptor stored = table.withBlockedIn(0);
         if (temporary.has(table)) {
             temporary.change(objects -> objects.with(stored));
@@ -570,6 +572,7 @@ public final class SchemaTransaction {
     }
 
     public void put(TypeDescriptor type) {
+        TypeVersions.check(type, manager.env().clusterVersion());
         change(type.schema(), out -> out.put(type), objects -> objects.with(type));
     }
 
@@ -594,6 +597,7 @@ public final class SchemaTransaction {
     }
 
     public void put(ViewDescriptor view) {
+        TypeVersions.check(view, manager.env().clusterVersion());
         change(view.schema(), out -> out.put(view), objects -> objects.with(view));
     }
 

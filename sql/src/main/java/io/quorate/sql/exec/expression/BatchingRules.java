@@ -29,7 +29,7 @@ final class BatchingRules {
                 each ->
                         each instanceof Expr.Call call
                                 && (call.callee().name().equals("set_config")
-                                        || (call.callee().isUserDefined()
+                                        || (call.callee().runsStatements()
                                                 && call.callee().volatility()
                                                         == Volatility.VOLATILE)));
     }

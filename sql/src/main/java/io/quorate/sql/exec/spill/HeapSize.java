@@ -5,6 +5,7 @@ import io.quorate.sql.json.Json;
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.TypedDatum;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.hstore.Hstore;
@@ -69,6 +70,7 @@ public final class HeapSize {
                             + of(range.lower().value())
                             + of(range.upper().value());
             case List<?> list -> ofList(list);
+            case ValueSize.Sized sized -> sized.heapBytes();
             default -> SMALL_OBJECT;
         };
     }

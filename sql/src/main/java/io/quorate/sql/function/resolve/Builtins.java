@@ -47,6 +47,11 @@ import io.quorate.sql.function.text.CitextFunctions;
 import io.quorate.sql.function.text.FormatFunctions;
 import io.quorate.sql.function.text.TextFunctions;
 import io.quorate.sql.function.text.TextShapes;
+import io.quorate.sql.function.textsearch.LexemeStatistics;
+import io.quorate.sql.function.textsearch.Ranking;
+import io.quorate.sql.function.textsearch.Rewriting;
+import io.quorate.sql.function.textsearch.TsQueryFunctions;
+import io.quorate.sql.function.textsearch.TsVectorFunctions;
 
 /// All families of built-in functions.
 final class Builtins {
@@ -79,6 +84,11 @@ final class Builtins {
         SetFunctions.register(registry);
         NetworkFunctions.register(registry);
         MacAddressFunctions.register(registry);
+        TsVectorFunctions.register(registry);
+        TsQueryFunctions.register(registry);
+        Ranking.register(registry);
+        Rewriting.register(registry);
+        LexemeStatistics.register(registry);
         RangeFunctions.register(registry);
         RangeOperators.register(registry);
         RangeAggregates.register(registry);

@@ -42,6 +42,7 @@ final class Tables {
         rows.addAll(rows("further-functions.tsv"));
         rows.addAll(rows("enum-functions.tsv"));
         rows.addAll(rows("range-functions.tsv"));
+        rows.addAll(rows("tsvector-functions.tsv"));
         rows.addAll(rows("network-functions.tsv"));
         rows.addAll(rows("extension-functions.tsv"));
         rows.addAll(rows("information-functions.tsv"));
@@ -126,6 +127,7 @@ final class Tables {
         List<String[]> rows = new ArrayList<>(rows("operators.tsv"));
         rows.addAll(rows("enum-operators.tsv"));
         rows.addAll(rows("range-operators.tsv"));
+        rows.addAll(rows("tsvector-operators.tsv"));
         rows.addAll(rows("network-operators.tsv"));
         rows.addAll(rows("extension-operators.tsv"));
         Map<String, String[]> byOid = new HashMap<>();

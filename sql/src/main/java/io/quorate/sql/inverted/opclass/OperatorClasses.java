@@ -29,6 +29,7 @@ public final class OperatorClasses {
         all.addAll(ScalarTerms.classes());
 
         // Text search.
+        all.addAll(TsVectorOps.classes());
 
         // pg_trgm and hstore.
         TrigramOps trigrams = new TrigramOps();

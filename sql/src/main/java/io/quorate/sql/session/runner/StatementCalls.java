@@ -11,6 +11,7 @@ import io.quorate.sql.function.LockCalls;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.QueryArguments;
 import io.quorate.sql.nested.RoutineHost;
 import io.quorate.sql.nested.RowStore;
 import io.quorate.sql.nested.TriggerCall;
@@ -24,6 +25,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,16 @@ record StatementCalls(
             int oid, Signature signature, @Nullable Object[] arguments) {
         requireSettingsOf(oid);
         return functions.routines().call(this, schema, oid, signature, arguments);
+    }
+
+    @Override
+    public void forEachRow(
+            String query,
+            List<SqlType> columns,
+            String mismatch,
+            Consumer<@Nullable Object[]> action) {
+        requireGateway();
+        QueryArguments.forEachRow(this, query, columns, mismatch, action);
     }
 
     @Override

@@ -152,7 +152,7 @@ public final class KeyEncoding {
             // With a length the padding comes back by itself.
             case BPCHAR -> type.typmod() >= 0;
             case ARRAY, VECTOR -> isExact(TypeText.elementOf(type));
-            case CUSTOM -> true;
+            case CUSTOM -> ValueForms.of(type).hasExactKeys();
             case RANGE, MULTIRANGE -> isExact(RangeTypes.elementOf(type));
             case JSON, JSONPATH, RECORD, PSEUDO -> false;
         };

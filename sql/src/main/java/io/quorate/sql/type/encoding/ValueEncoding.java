@@ -166,7 +166,7 @@ public final class ValueEncoding {
                 yield new UUID(high, reader.getLong());
             }
             case ARRAY, VECTOR -> getArray(type, reader);
-            case CUSTOM -> ValueForms.of(type).read(reader);
+            case CUSTOM -> ValueForms.of(type).readStored(reader);
             case RANGE -> RangeBytes.load(type, reader);
             case MULTIRANGE -> RangeBytes.loadSet(type, reader);
             case RECORD -> getRecord(type, reader);

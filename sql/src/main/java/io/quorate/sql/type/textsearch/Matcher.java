@@ -61,7 +61,9 @@ public final class Matcher {
             Ends ends = operand.ends();
             return new Meaning(
                     !operand.matches(),
-                    ends == null ? null : new Ends(ends.listed(), !ends.complement(), ends.width()));
+                    ends == null
+                            ? null
+                            : new Ends(ends.listed(), !ends.complement(), ends.width()));
         }
 
         @Override

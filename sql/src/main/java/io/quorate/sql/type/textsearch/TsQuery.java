@@ -4,6 +4,9 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TextSearchTypes;
+import io.quorate.sql.type.TypedValue;
 import io.quorate.sql.type.ValueSize;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A value of `tsquery`: an immutable tree of terms and operators, or the empty query, which matches nothing.
-public final class TsQuery implements ValueSize.Sized {
+public final class TsQuery implements TypedValue, ValueSize.Sized {
     public static final int DISTANCE_MAX = 1 << 14;
     public static final int NODES_MAX = 1 << 20;
     public static final TsQuery EMPTY = new TsQuery(List.of(), 0);
@@ -193,6 +196,11 @@ public final class TsQuery implements ValueSize.Sized {
     /// The bytes of the lexemes, and one more for each.
     int operandBytes() {
         return operandBytes;
+    }
+
+    @Override
+    public SqlType type() {
+        return TextSearchTypes.TSQUERY;
     }
 
     @Override

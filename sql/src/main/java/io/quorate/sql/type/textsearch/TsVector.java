@@ -2,8 +2,12 @@ package io.quorate.sql.type.textsearch;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TextSearchTypes;
+import io.quorate.sql.type.TypedValue;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.textsearch.TsQuery.Term;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A value of `tsvector`: distinct lexemes in the order of their UTF-8 bytes, each with ascending [Positions] or none.
 /// Immutable. It keeps its binary form, so that reading a row makes no object per lexeme.
-public final class TsVector implements Occurrences, ValueSize.Sized {
+public final class TsVector implements Occurrences, TypedValue, ValueSize.Sized {
     public static final int LEXEME_BYTES_MAX = 2047;
 
     /// The limit of [#dataBytes].
@@ -34,6 +38,33 @@ public final class TsVector implements Occurrences, ValueSize.Sized {
         this.dataBytes = dataBytes;
     }
 
+    /// Takes over the entries of a binary form that was written here.
+    static TsVector ofEntries(int size, byte[] entries) {
+        if (size < 0 || size > entries.length) {
+            throw new CorruptBytes("a tsvector has " + size + " lexemes");
+        }
+        int[] bounds = new int[2 * size];
+        long dataBytes = 0;
+        int at = 0;
+        for (int i = 0; i < bounds.length; i += 2) {
+            bounds[i] = at;
+            while (at < entries.length && entries[at] != 0) {
+                at++;
+            }
+            if (at + 3 > entries.length) {
+                throw new CorruptBytes("a tsvector ends in a lexeme");
+            }
+            bounds[i + 1] = at;
+            int count = shortAt(entries, at + 1);
+            dataBytes = withEntry(dataBytes, at - bounds[i], count);
+            at += 3 + 2 * count;
+        }
+        if (at != entries.length) {
+            throw new CorruptBytes("a tsvector has " + entries.length + " bytes, not " + at);
+        }
+        return new TsVector(entries, bounds, (int) dataBytes);
+    }
+
     /// The number of lexemes.
     public int size() {
         return bounds.length / 2;
@@ -48,12 +79,12 @@ public final class TsVector implements Occurrences, ValueSize.Sized {
     }
 
     public int positionCount(int index) {
-        return shortAt(end(index) + 1);
+        return shortAt(entries, end(index) + 1);
     }
 
     /// The packed position number `n` of a lexeme.
     public int packedPosition(int index, int n) {
-        return shortAt(end(index) + 3 + 2 * n);
+        return shortAt(entries, end(index) + 3 + 2 * n);
     }
 
     /// A new array of the packed positions of a lexeme.
@@ -138,6 +169,11 @@ public final class TsVector implements Occurrences, ValueSize.Sized {
     }
 
     @Override
+    public SqlType type() {
+        return TextSearchTypes.TSVECTOR;
+    }
+
+    @Override
     public long heapBytes() {
         return 64 + entries.length + 4L * bounds.length;
     }
@@ -165,7 +201,13 @@ public final class TsVector implements Occurrences, ValueSize.Sized {
         return bounds[2 * index + 1];
     }
 
-    private int shortAt(int offset) {
+    /// [#dataBytes] after one more lexeme. Its positions and their number are aligned to two bytes.
+    private static long withEntry(long dataBytes, int lexemeBytes, int positions) {
+        long bytes = dataBytes + lexemeBytes;
+        return positions == 0 ? bytes : bytes + bytes % 2 + 2 + 2L * positions;
+    }
+
+    private static int shortAt(byte[] entries, int offset) {
         return (entries[offset] & 0xff) << 8 | entries[offset + 1] & 0xff;
     }
 
@@ -199,10 +241,7 @@ public final class TsVector implements Occurrences, ValueSize.Sized {
         /// @param packed ascending by position, and at most [Positions#COUNT_MAX]
         public void append(ByteSlice lexeme, int[] packed) {
             checkLexemeBytes(lexeme.length());
-            dataBytes += lexeme.length();
-            if (packed.length > 0) {
-                dataBytes += dataBytes % 2 + 2 + 2L * packed.length;
-            }
+            dataBytes = withEntry(dataBytes, lexeme.length(), packed.length);
             if (dataBytes > DATA_BYTES_MAX) {
                 // Only the size is still needed, for the error of finish().
                 return;
@@ -223,7 +262,8 @@ public final class TsVector implements Occurrences, ValueSize.Sized {
         /// 54000 if the vector is too large.
         public TsVector finish() {
             checkDataBytes(dataBytes);
-            return new TsVector(entries.toByteArray(), Arrays.copyOf(bounds, used), (int) dataBytes);
+            return new TsVector(
+                    entries.toByteArray(), Arrays.copyOf(bounds, used), (int) dataBytes);
         }
     }
 }

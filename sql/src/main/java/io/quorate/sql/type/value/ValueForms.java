@@ -4,10 +4,13 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TextSearchTypes;
 import io.quorate.sql.type.ValueForm;
 import io.quorate.sql.type.hstore.HstoreForm;
 import io.quorate.sql.type.network.InetForm;
 import io.quorate.sql.type.network.MacAddressForm;
+import io.quorate.sql.type.textsearch.TsQueryForm;
+import io.quorate.sql.type.textsearch.TsVectorForm;
 import java.util.Map;
 
 /// The forms of each type of the kind [io.quorate.sql.type.TypeKind#CUSTOM].
@@ -15,6 +18,8 @@ public final class ValueForms {
     private static final Map<Integer, ValueForm<?>> FORMS =
             Map.of(
                     ExtensionTypes.HSTORE.oid(), new HstoreForm(),
+                    TextSearchTypes.TSVECTOR.oid(), new TsVectorForm(),
+                    TextSearchTypes.TSQUERY.oid(), new TsQueryForm(),
                     NetworkTypes.INET.oid(), new InetForm(NetworkTypes.INET),
                     NetworkTypes.CIDR.oid(), new InetForm(NetworkTypes.CIDR),
                     NetworkTypes.MACADDR.oid(), new MacAddressForm(NetworkTypes.MACADDR),

@@ -32,6 +32,8 @@ class RowCodecTest {
                     List.of("jsonpath", "$.\"a\""),
                     List.of("int4[]", "[0:1]={1,NULL}"),
                     List.of("inet", "10.1.2.3/8"),
+                    List.of("tsvector", "'a':1A,2 'b'"),
+                    List.of("tsquery", "'a':*B <2> !'b'"),
                     List.of("macaddr8", "ff:00:00:00:00:00:00:01"),
                     List.of("numrange", "[1.50,2)"),
                     List.of("int8multirange", "{[1,2),[5,)}"),

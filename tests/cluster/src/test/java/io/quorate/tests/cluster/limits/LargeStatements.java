@@ -199,6 +199,8 @@ final class LargeStatements {
                     List.of("('P' || $t || 'D')::interval", "1"),
                     List.of("('2020-01-01 10:00:00.' || $t)::timestamp", "1"),
                     List.of("$t::inet", "1"),
+                    List.of("$t::tsvector", "1"),
+                    List.of("$t::tsquery", "("),
                     List.of("$t::varbit", "1"),
                     List.of("$t::jsonb", "1"),
                     List.of("$t::jsonpath", "1"),
