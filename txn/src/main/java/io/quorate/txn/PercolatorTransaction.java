@@ -345,6 +345,14 @@ final class PercolatorTransaction implements InternalTransaction, InsertChecks {
     }
 
     @Override
+    public List<List<KeyValue>> scanFronts(List<KeyRange> ranges, int rows) {
+        lifetime.checkRunning();
+        return ranges.stream().anyMatch(buffer::hasWritesIn)
+                ? InternalTransaction.super.scanFronts(ranges, rows)
+                : snapshots.reader().scanFronts(ranges, rows);
+    }
+
+    @Override
     public @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
         return reads.prefetch(keys);
     }

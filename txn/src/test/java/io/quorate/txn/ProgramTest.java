@@ -102,6 +102,15 @@ class ProgramTest {
                                     .toList());
         }
         assertThat(found).isEqualTo(expected);
+
+        List<List<KeyValue>> fronts = transaction.scanFronts(ranges, 3);
+        assertThat(fronts).hasSameSizeAs(ranges);
+        for (int i = 0; i < ranges.size(); i++) {
+            assertThat(fronts.get(i))
+                    .map(row -> row.key().toUtf8() + "=" + row.value().toUtf8())
+                    .isEqualTo(
+                            scan(transaction, List.of(ranges.get(i))).stream().limit(3).toList());
+        }
     }
 
     private static boolean isBefore(KeyRange left, KeyRange right) {

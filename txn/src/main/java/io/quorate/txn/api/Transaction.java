@@ -105,6 +105,26 @@ public interface Transaction {
         return all;
     }
 
+    /// The first rows of some ranges, read together: `rows` of each, or all that it has. The caller bounds their size.
+    ///
+    /// @param ranges in order, without overlaps
+    default List<List<KeyValue>> scanFronts(List<KeyRange> ranges, int rows) {
+        List<List<KeyValue>> fronts = new ArrayList<>(ranges.size());
+        for (KeyRange range : ranges) {
+            List<KeyValue> front = new ArrayList<>();
+            try (RowCursor cursor = scan(range, false, rows)) {
+                for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
+                    front.add(row);
+                    if (front.size() == rows) {
+                        break;
+                    }
+                }
+            }
+            fronts.add(front);
+        }
+        return fronts;
+    }
+
     /// Hints that the statement will read these keys, one by one or together: fetches them now. No read's result changes,
     /// and a key counts as read only when it is. At most a few megabytes are kept, until [#dropPrefetched] or the next
     /// statement.

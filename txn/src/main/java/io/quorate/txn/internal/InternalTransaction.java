@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// implementations still compile, and most of them ignore an argument or do nothing. Here they are abstract, so the
 /// compiler reports an omission.
 ///
-/// Two defaults remain, because they lose nothing: `scanEach` calls `scan`, and one `commit` calls the other.
+/// Three defaults remain, because they lose nothing: `scanEach` and `scanFronts` call `scan`, and one `commit` calls the other.
 public interface InternalTransaction extends Transaction, NestingTransaction {
     @Override
     @Nullable Timestamp startedAt();

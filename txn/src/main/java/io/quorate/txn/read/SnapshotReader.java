@@ -199,12 +199,40 @@ public final class SnapshotReader {
     ///
     /// @param ranges in order, without overlaps
     public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
-        List<Supplier<List<KeyValue>>> parts = new ArrayList<>();
-        ValueBudget budget = ValueBudget.stopping(Transaction.SCAN_EACH_BYTES_MAX);
-        List<KeyRange> some = ranges.stream().filter(range -> !range.isEmpty()).toList();
         if (reads != null) {
-            some.forEach(reads::add);
+            ranges.forEach(reads::add);
         }
+        ValueBudget budget = ValueBudget.stopping(Transaction.SCAN_EACH_BYTES_MAX);
+        List<List<KeyValue>> fronts = frontOfEach(ranges, rowsMax, budget);
+        if (budget.isStopped()) {
+            return Collections.nCopies(ranges.size(), null);
+        }
+        List<@Nullable List<KeyValue>> rows = new ArrayList<>(ranges.size());
+        fronts.forEach(front -> rows.add(front.size() < rowsMax ? front : null));
+        return rows;
+    }
+
+    /// The first rows of each range: `rows`, or all that it has. Only that part counts as read.
+    ///
+    /// @param ranges in order, without overlaps
+    public List<List<KeyValue>> scanFronts(List<KeyRange> ranges, int rows) {
+        List<List<KeyValue>> fronts = frontOfEach(ranges, rows, ValueBudget.unlimited());
+        for (int i = 0; reads != null && i < ranges.size(); i++) {
+            KeyRange range = ranges.get(i);
+            List<KeyValue> front = fronts.get(i);
+            reads.add(
+                    front.size() < rows
+                            ? range
+                            : new KeyRange(range.start(), front.getLast().key().successor()));
+        }
+        return fronts;
+    }
+
+    /// Up to `rowsMax` rows of each range. Empty if the budget stops.
+    private List<List<KeyValue>> frontOfEach(
+            List<KeyRange> ranges, int rowsMax, ValueBudget budget) {
+        List<Supplier<List<KeyValue>>> parts = new ArrayList<>();
+        List<KeyRange> some = ranges.stream().filter(range -> !range.isEmpty()).toList();
         for (List<KeyRange> batch :
                 calls.batches(some, KeyRange::start, range -> range.start().length())) {
             for (int from = 0; from < batch.size(); from += PART_KEYS_MAX) {
@@ -216,16 +244,16 @@ public final class SnapshotReader {
         List<KeyValue> found = new ArrayList<>();
         Fanout.all(calls.env(), "scan-each", parts).forEach(found::addAll);
         if (budget.isStopped()) {
-            return Collections.nCopies(ranges.size(), null);
+            return List.of();
         }
-        List<@Nullable List<KeyValue>> rows = new ArrayList<>(ranges.size());
+        List<List<KeyValue>> rows = new ArrayList<>(ranges.size());
         int at = 0;
         for (KeyRange range : ranges) {
             int from = at;
             while (at < found.size() && range.contains(found.get(at).key())) {
                 at++;
             }
-            rows.add(at - from < rowsMax ? found.subList(from, at) : null);
+            rows.add(found.subList(from, from + Math.min(at - from, rowsMax)));
         }
         Check.that(at == found.size(), "every row lies in a range that was asked for");
         return rows;

@@ -239,6 +239,11 @@ final class SeveralChanges implements InternalTransaction {
     }
 
     @Override
+    public List<List<KeyValue>> scanFronts(List<KeyRange> ranges, int rows) {
+        return read(() -> transaction.scanFronts(ranges, rows));
+    }
+
+    @Override
     public @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
         return transaction.prefetch(keys);
     }

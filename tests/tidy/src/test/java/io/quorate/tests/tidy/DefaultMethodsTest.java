@@ -67,7 +67,9 @@ class DefaultMethodsTest {
     void ourTransactionsInheritNoDefaultThatLosesMeaning() {
         JavaClass released = classes.get(TRANSACTION);
         assertThat(inheritedDefaults(released, classes.get(INTERNAL_TRANSACTION)))
-                .containsExactly(TRANSACTION + ".scanEach(java.util.List, int)");
+                .containsExactlyInAnyOrder(
+                        TRANSACTION + ".scanEach(java.util.List, int)",
+                        TRANSACTION + ".scanFronts(java.util.List, int)");
         assertThat(released.getAllSubclasses())
                 .allMatch(type -> type.isAssignableTo(INTERNAL_TRANSACTION));
     }
