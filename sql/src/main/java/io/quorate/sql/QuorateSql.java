@@ -22,6 +22,7 @@ import io.quorate.sql.backup.BackupAccess;
 import io.quorate.sql.backup.BackupSession;
 import io.quorate.sql.backup.Backups;
 import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -59,6 +60,7 @@ import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.TableRegionsView;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Graveyard;
@@ -210,6 +212,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
         Sequences sequences = new Sequences(env, transactions);
         ClusterSessions clusterSessions = new ClusterSessions(env, meta::nodes, new OwnSessions());
+        Binder binder = new Binder(functions);
         services =
                 new Services(
                         env,
@@ -219,8 +222,15 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         ddl,
                         new DdlStatements(ddl, schemas, meta, clusterSessions, sequences),
                         sequences,
-                        new StatisticsKeeper(env, schemas),
-                        new Binder(functions),
+                        new StatisticsKeeper(
+                                env,
+                                schemas,
+                                (table, schema) ->
+                                        binder.generatedOf(
+                                                table,
+                                                new BindContext(
+                                                        schema, List.of(), SessionFormat.DEFAULT))),
+                        binder,
                         planner,
                         new PlanCache(limits.heap().planCacheBytesMax()),
                         system.functions(),

@@ -3,6 +3,7 @@ package io.quorate.sql.catalog;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -292,6 +293,21 @@ public record TableDescriptor(
     /// Keeps the version: rows written before a block are valid after it, unless a change commits.
     public TableDescriptor withBlockedIn(long schemaVersion) {
         return sameVersion().set(TableDescriptor::blockedIn).to(schemaVersion).build();
+    }
+
+    /// Of a column of an index; null if the index is ordered, or ANALYZE has not seen its terms.
+    public @Nullable TermStatistics termStatistics(IndexDescriptor index, int column) {
+        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
+        if (statistics == null || inverted == null) {
+            return null;
+        }
+        for (TermStatistics terms : statistics.terms()) {
+            if (terms.columnId() == index.columnIds().get(column)
+                    && terms.operatorClass().equals(inverted.classes().get(column).name())) {
+                return terms;
+            }
+        }
+        return null;
     }
 
     /// The same version of the table: nobody who writes to it need care.

@@ -2,6 +2,7 @@ package io.quorate.sql.optimize;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.range.TermEstimate;
 import io.quorate.sql.optimize.statistics.AnalyzedColumn;
 import io.quorate.sql.optimize.statistics.Selectivity;
 import io.quorate.sql.optimize.statistics.Statistics;
@@ -9,6 +10,7 @@ import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.plan.TermCondition;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,12 @@ public final class ShortScan implements Selectivity.Columns {
         return find(plan) != null;
     }
 
+    /// Whether the plan has this form and searches inverted indexes. Its cost then says nothing about a frequent term.
+    public static boolean searchesTerms(PhysicalPlan plan) {
+        ShortScan found = find(plan);
+        return found != null && found.scan.access().search() != null;
+    }
+
     /// Whether the plan has this form, and its scan is short for the values.
     ///
     /// @param values one per parameter, as in rows
@@ -62,11 +70,23 @@ public final class ShortScan implements Selectivity.Columns {
                         && scan.access().kind() != IndexAccess.Kind.UNION
                         && scan.table().table().statistics() != null
                         && plan.access().scanned().size() == 1
-                ? new ShortScan(scan, scan.filter() == null ? limit : null)
+                ? new ShortScan(
+                        scan,
+                        scan.filter() == null && scan.access().search() == null ? limit : null)
                 : null;
     }
 
     private boolean isShortFor(@Nullable Object[] values) {
+        TermCondition<Scalar> search = scan.access().search();
+        if (search != null) {
+            TermEstimate estimate =
+                    TermEstimate.of(
+                            table,
+                            search.map(operand -> ParameterValues.put(operand.expr(), values)),
+                            each -> new Selectivity(this).of(ParameterValues.put(each, values)));
+            double read = estimate.entries() + (FETCH_ROWS - 1) * estimate.rows();
+            return Statistics.ANALYZED.rows(table) * read <= ROWS_MAX;
+        }
         boolean fetches = !scan.access().index().primary() && !scan.isIndexOnly();
         double entriesMax = fetches ? ROWS_MAX / FETCH_ROWS : ROWS_MAX;
         return limited(values) <= entriesMax || entries(values) <= entriesMax;
@@ -107,5 +127,10 @@ public final class ShortScan implements Selectivity.Columns {
     @Override
     public double distinctByKey(int slot) {
         return 0;
+    }
+
+    @Override
+    public @Nullable Double byTerms(Expr conjunct) {
+        return null;
     }
 }

@@ -3,22 +3,28 @@ package io.quorate.sql.plan;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Which index entries a scan reads, and in which direction.
 ///
-/// @param index whose order the rows have; the primary one for a union
+/// @param index whose order the rows have; the primary one for a union or a search
 /// @param spans may overlap; each row is returned once
-/// @param conditions the conjuncts that the spans come from
+/// @param search what it looks up in inverted indexes; null for nothing
+/// @param recheck null unless the kind is [Kind#TERMS]
+/// @param conditions the conjuncts that the spans and the search come from
 /// @param implied the predicate of a partial index
 /// @param guard null unless the table is a partition that may be pruned
 public record IndexAccess(
         IndexDescriptor index,
         Kind kind,
         List<Span> spans,
+        @Nullable TermCondition<Scalar> search,
+        @Nullable Recheck recheck,
         boolean reverse,
         List<Expr> conditions,
         List<Expr> implied,
@@ -27,9 +33,17 @@ public record IndexAccess(
         /// Whole keys of a unique index.
         POINTS,
         RANGES,
-        /// Ranges of several indexes.
-        UNION
+        /// Ranges of several indexes, and perhaps a search.
+        UNION,
+        /// A search alone, which gives its rows in ascending order of their keys.
+        TERMS
     }
+
+    /// What a row must satisfy, before any filter, when a search finds more than its conditions admit.
+    ///
+    /// @param rows decodes the columns that the scan reads, and those of the condition
+    /// @param condition over the outer row, if there is one, followed by the table's
+    public record Recheck(TableRows rows, Scalar condition) {}
 
     /// @param columns the constraints on each leading column; every column but the last has a discrete one
     /// @param byRowKey whether the only column is `ctid`, whose values are whole keys of the primary index
@@ -39,31 +53,58 @@ public record IndexAccess(
     public record Constraint(KeyComparison comparison, List<Scalar> operands, SqlType type) {}
 
     public IndexAccess withConditions(List<Expr> newConditions) {
-        return new IndexAccess(index, kind, spans, reverse, newConditions, implied, guard);
+        return new IndexAccess(
+                index, kind, spans, search, recheck, reverse, newConditions, implied, guard);
     }
 
     public IndexAccess withGuard(@Nullable PartitionGuard newGuard) {
-        return new IndexAccess(index, kind, spans, reverse, conditions, implied, newGuard);
+        return new IndexAccess(
+                index, kind, spans, search, recheck, reverse, conditions, implied, newGuard);
+    }
+
+    public IndexAccess withRecheck(Recheck newRecheck) {
+        return new IndexAccess(
+                index, kind, spans, search, newRecheck, reverse, conditions, implied, guard);
+    }
+
+    /// What it computes before it reads an index.
+    public Stream<Scalar> operands() {
+        return Stream.concat(
+                spans.stream()
+                        .flatMap(span -> span.columns().stream())
+                        .flatMap(List::stream)
+                        .flatMap(constraint -> constraint.operands().stream()),
+                matches().flatMap(match -> match.operands().stream()));
+    }
+
+    private Stream<TermCondition.Match<Scalar>> matches() {
+        return search == null ? Stream.empty() : search.matches();
     }
 
     public boolean isPoint() {
         return kind == Kind.POINTS;
     }
 
+    /// Those of the spans.
     public List<IndexDescriptor> indexes() {
         return spans.stream().map(Span::index).distinct().toList();
     }
 
     public String indexNames() {
-        if (spans.getFirst().byRowKey()) {
+        if (spans.stream().anyMatch(Span::byRowKey)) {
             return "ctid";
         }
-        return indexes().stream().map(IndexDescriptor::name).collect(Collectors.joining(", "));
+        return Stream.concat(
+                        spans.stream().map(Span::index), matches().map(TermCondition.Match::index))
+                .map(IndexDescriptor::name)
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 
     /// Whether the ranges for any two sets of operands are the same or disjoint.
     public boolean isPrefixLookup() {
-        return spans.size() == 1
+        return search == null
+                && spans.size() == 1
                 && spans.getFirst().columns().stream()
                         .allMatch(column ->
                                 column.stream().anyMatch(each -> each.comparison().isDiscrete()));

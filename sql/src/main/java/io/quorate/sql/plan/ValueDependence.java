@@ -1,5 +1,6 @@
 package io.quorate.sql.plan;
 
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
@@ -10,6 +11,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.ColumnStatistics.Common;
 import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.row.IndexTerms;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -18,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Whether the best plan depends on the values of parameters. As far as the statistics of tables tell, it does
 /// where a column is compared with one by `<` and its kin, and where some values of the column are much more
 /// frequent than others; tables without statistics are planned alike for all values. It also does where
-/// a value may be that of a partial index, where a limit decides how many rows are joined, and where a value
-/// chooses the branch of a CASE.
+/// a value may be that of a partial index, where a limit decides how many rows are joined, where a value
+/// chooses the branch of a CASE, and where it gives the terms to look up in an inverted index.
 final class ValueDependence {
     /// How many times as frequent as the average a value may be, or as rare.
     private static final double SKEW_MAX = 4;
@@ -142,7 +145,7 @@ final class ValueDependence {
         if (expr.children().stream().noneMatch(ValueDependence::hasParameter)) {
             return false;
         }
-        if (enablesRange(expr, table)) {
+        if (enablesRange(expr, table) || searchesTerms(expr, table)) {
             return true;
         }
         TableStatistics statistics = table.statistics();
@@ -178,9 +181,39 @@ final class ValueDependence {
         }
         BitSet slots = Exprs.slots(expr);
         return table.indexes().stream()
+                .filter(index -> index.isOrdered() || expr instanceof Expr.Or)
                 .flatMapToInt(index -> Arrays.stream(table.positionsOf(index)))
                 .anyMatch(position ->
                         slots.get(position) || table.columns().get(position).isHidden());
+    }
+
+    /// Whether an inverted index may serve the call, and statistics tell its terms apart.
+    private static boolean searchesTerms(Expr expr, TableDescriptor table) {
+        Callee callee =
+                switch (expr) {
+                    case Expr.Call call -> call.callee();
+                    case Expr.QuantifiedArray any -> any.operator();
+                    default -> null;
+                };
+        if (callee == null || expr.children().size() != 2 || TermCondition.isComparison(callee)) {
+            return false;
+        }
+        boolean onLeft = !Exprs.isRowless(expr.children().getFirst());
+        BitSet slots = Exprs.slots(expr);
+        for (IndexDescriptor index : table.indexes()) {
+            List<OperatorClass> classes = IndexTerms.classesOf(index);
+            for (int i = 0; i < classes.size(); i++) {
+                int position = table.positionOf(index.columnIds().get(i));
+                ColumnDescriptor column = table.columns().get(position);
+                if ((slots.get(position) || column.isHidden())
+                        && table.termStatistics(index, i) != null
+                        && TermCondition.strategyOf(classes.get(i), column.type(), callee, onLeft)
+                                != null) {
+                    return Exprs.isImmutable(expr.children().get(onLeft ? 1 : 0));
+                }
+            }
+        }
+        return false;
     }
 
     /// Whether a partial index may be for some values of the column only. Its name is looked for in the text of

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.type.ValueSize;
 import java.util.List;
 import java.util.Objects;
@@ -137,6 +138,12 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
             }
             for (Object bound : column.bounds()) {
                 bytes += ofValue(bound);
+            }
+        }
+        for (TermStatistics column :
+                statistics == null ? List.<TermStatistics>of() : statistics.terms()) {
+            for (ByteSlice term : column.common().keySet()) {
+                bytes += 2 * ENTRY_BYTES + term.length();
             }
         }
         return bytes;

@@ -163,7 +163,7 @@ public final class DescriptorCodec {
         TableStatistics statistics = table.statistics();
         out.putBoolean(statistics != null);
         if (statistics != null) {
-            StatisticsCodec.write(statistics, table.columns(), out);
+            StatisticsCodec.write(statistics, table, out);
         }
         PartitionCodec.write(table.partitioning(), out);
         out.putVarInt(table.replicas());

@@ -7,12 +7,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param rows how many there were
 /// @param madeMillis when, in milliseconds since 1970
-public record TableStatistics(double rows, long madeMillis, List<ColumnStatistics> columns) {
+/// @param terms of the columns of its inverted indexes
+public record TableStatistics(
+        double rows, long madeMillis, List<ColumnStatistics> columns, List<TermStatistics> terms) {
     public TableStatistics {
         columns = List.copyOf(columns);
+        terms = List.copyOf(terms);
     }
 
-    /// Without histograms and common values.
+    public TableStatistics(double rows, long madeMillis, List<ColumnStatistics> columns) {
+        this(rows, madeMillis, columns, List.of());
+    }
+
+    /// Without histograms, common values and terms.
     public TableStatistics withoutValues() {
         return new TableStatistics(
                 rows,

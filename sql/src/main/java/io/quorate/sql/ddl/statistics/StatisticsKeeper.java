@@ -6,7 +6,9 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
@@ -41,13 +43,15 @@ public final class StatisticsKeeper {
 
     private final Env env;
     private final SchemaManager schemas;
+    private final IndexExpressions expressions;
     private final Map<Long, LongAdder> changed = new ConcurrentHashMap<>();
     private final Cancellation stopping = new Cancellation();
     private Tasks.@Nullable Task task;
 
-    public StatisticsKeeper(Env env, SchemaManager schemas) {
+    public StatisticsKeeper(Env env, SchemaManager schemas, IndexExpressions expressions) {
         this.env = env;
         this.schemas = schemas;
+        this.expressions = expressions;
     }
 
     public void start() {
@@ -79,8 +83,7 @@ public final class StatisticsKeeper {
             @Nullable Transaction reader,
             SchemaPublisher publisher) {
         changed.remove(table.oid());
-        TableStatistics found =
-                reader == null ? lookAt(table) : TableAnalysis.of(env, table, reader);
+        TableStatistics found = reader == null ? lookAt(table) : lookAt(table, reader);
         publisher.publish(change -> {
             TableDescriptor now = change.working().table(table.oid());
             if (now != null
@@ -99,16 +102,41 @@ public final class StatisticsKeeper {
         Transaction transaction = schemas.begin(true);
         try {
             transaction.beginStatement();
-            return TableAnalysis.of(env, table, transaction);
+            return lookAt(table, transaction);
         } finally {
             transaction.rollback();
+        }
+    }
+
+    private TableStatistics lookAt(TableDescriptor table, Transaction reader) {
+        Catalog catalog = schemas.catalog();
+        Schema schema = catalog.schema(catalog.databaseOfTable(table.oid(), Catalog.SHARED));
+        return TableAnalysis.of(env, table, () -> hiddenColumns(table, schema), reader);
+    }
+
+    private List<Assignment> hiddenColumns(TableDescriptor table, Schema schema) {
+        try {
+            return expressions.of(table, schema);
+        } catch (QuorateException e) {
+            // What they name may have been dropped together with the index or table.
+            Cancellation.check();
+            log.info(
+                    "index expressions get no statistics table={} why={}",
+                    table.name(),
+                    e.message());
+            return List.of();
         }
     }
 
     /// The same for a temporary table, or one that the transaction has changed.
     public void analyzeWithin(
             TableDescriptor table, Set<Integer> columnIds, SchemaTransaction change) {
-        TableStatistics found = TableAnalysis.of(env, table, change.transaction());
+        TableStatistics found =
+                TableAnalysis.of(
+                        env,
+                        table,
+                        () -> hiddenColumns(table, change.known()),
+                        change.transaction());
         TableStatistics statistics = merged(table, found, columnIds);
         change.put(
                 change.temporary().has(table)
@@ -146,7 +174,7 @@ public final class StatisticsKeeper {
                     .filter(column -> !columnIds.contains(column.columnId()))
                     .forEach(columns::add);
         }
-        return new TableStatistics(found.rows(), found.madeMillis(), columns);
+        return new TableStatistics(found.rows(), found.madeMillis(), columns, found.terms());
     }
 
     private void run() {

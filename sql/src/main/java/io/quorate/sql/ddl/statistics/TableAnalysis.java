@@ -6,21 +6,29 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.algebra.BoundStatement.Assignment;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.ColumnStatistics.Common;
 import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.exec.coprocessor.FragmentCodec;
 import io.quorate.sql.exec.coprocessor.SampleRun;
 import io.quorate.sql.exec.coprocessor.SampledRows;
+import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.Pushdown;
 import io.quorate.sql.row.ColumnSource;
+import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.txn.api.Transaction;
@@ -28,7 +36,12 @@ import io.quorate.txn.api.Transaction.Piece;
 import io.quorate.txn.api.Transaction.Program;
 import io.quorate.txn.api.Transaction.ProgramCursor;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out what the planner wants to know of a table.
@@ -50,6 +63,9 @@ final class TableAnalysis {
 
     /// Sampled together where regions do not.
     private static final int PAGE_ROWS = 32_768;
+
+    /// The terms of longer values are not counted.
+    private static final int DOCUMENT_BYTES_MAX = 256 << 10;
 
     private static final int ROWS_PER_CHECK = 1_024;
 
@@ -111,10 +127,15 @@ final class TableAnalysis {
         return type.kind() == TypeKind.JSONB || type.kind() == TypeKind.ARRAY;
     }
 
-    static TableStatistics of(Env env, TableDescriptor table, Transaction transaction) {
+    /// @param hidden binds the values of the table's hidden columns
+    static TableStatistics of(
+            Env env,
+            TableDescriptor table,
+            Supplier<List<Assignment>> hidden,
+            Transaction transaction) {
         TableAnalysis analysis = new TableAnalysis(env, table);
         analysis.read(transaction);
-        return analysis.result();
+        return analysis.result(hidden);
     }
 
     private void read(Transaction transaction) {
@@ -168,14 +189,83 @@ final class TableAnalysis {
         sampled.add(run.result());
     }
 
-    private TableStatistics result() {
+    private TableStatistics result(Supplier<List<Assignment>> hidden) {
         sample = sampled.rows();
         List<ColumnStatistics> found = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
             Cancellation.check();
             found.add(column(i));
         }
-        return new TableStatistics(sampled.rowsRead(), env.clock().wallMillis(), found);
+        return new TableStatistics(
+                sampled.rowsRead(), env.clock().wallMillis(), found, terms(hidden));
+    }
+
+    private List<TermStatistics> terms(Supplier<List<Assignment>> hidden) {
+        List<TermStatistics> found = new ArrayList<>();
+        Set<Map.Entry<Integer, String>> seen = new HashSet<>();
+        for (IndexDescriptor index : table.indexes()) {
+            List<OperatorClass> classes = IndexTerms.classesOf(index);
+            for (int i = 0; i < classes.size(); i++) {
+                int position = table.positionOf(index.columnIds().get(i));
+                Expr value =
+                        seen.add(Map.entry(position, classes.get(i).name()))
+                                ? valueAt(position, hidden)
+                                : null;
+                TermStatistics terms =
+                        value == null
+                                ? null
+                                : count(
+                                        new TermAnalysis(
+                                                table.columns().get(position),
+                                                classes.get(i),
+                                                value));
+                if (terms != null) {
+                    found.add(terms);
+                }
+            }
+        }
+        return found;
+    }
+
+    /// Null for an index expression that needs a session.
+    private @Nullable Expr valueAt(int position, Supplier<List<Assignment>> hidden) {
+        ColumnDescriptor column = table.columns().get(position);
+        if (!column.isHidden()) {
+            return new Expr.ColumnRef(position, column.type());
+        }
+        return hidden.get().stream()
+                .filter(each -> each.position() == position && !Exprs.callsRoutine(each.value()))
+                .map(Assignment::value)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable TermStatistics count(TermAnalysis terms) {
+        for (int i = 0; i < sample.size() && !terms.isFull(); i++) {
+            Cancellation.step();
+            @Nullable Object[] row = decoded(sample.get(i), terms.inputs());
+            if (row != null) {
+                terms.add(row);
+            }
+        }
+        return terms.result((double) sampled.rowsRead());
+    }
+
+    /// Some columns of a sampled row; null if one is too long.
+    private @Nullable Object @Nullable [] decoded(@Nullable Object[] sampledRow, BitSet positions) {
+        @Nullable Object[] row = new Object[table.columns().size()];
+        for (int position : positions.stream().toArray()) {
+            Object value = sampledRow[position];
+            if (value != null && ValueSize.estimate(value) > DOCUMENT_BYTES_MAX) {
+                return null;
+            }
+            row[position] =
+                    fragment.columns().get(position).type() == SqlType.BYTEA
+                                    && value instanceof ByteSlice stored
+                            ? ValueEncoding.decode(columns.get(position).type(), stored)
+                            : value;
+        }
+        return row;
     }
 
     private ColumnStatistics column(int position) {

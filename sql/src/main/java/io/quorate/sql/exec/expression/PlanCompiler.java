@@ -163,10 +163,10 @@ public final class PlanCompiler {
     }
 
     private PlanCompiler access(IndexAccess access, @Nullable Scalar filter) {
-        for (IndexAccess.Span span : access.spans()) {
-            for (List<IndexAccess.Constraint> column : span.columns()) {
-                column.forEach(constraint -> scalars(constraint.operands()));
-            }
+        scalars(access.operands().toList());
+        IndexAccess.Recheck recheck = access.recheck();
+        if (recheck != null) {
+            scalar(recheck.condition());
         }
         return guard(access.guard()).scalar(filter);
     }

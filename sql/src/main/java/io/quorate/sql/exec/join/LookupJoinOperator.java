@@ -13,6 +13,7 @@ import io.quorate.sql.exec.scan.IndexReader;
 import io.quorate.sql.exec.scan.KeyRanges;
 import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.exec.scan.TableScanOperator;
+import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.ValueSize;
@@ -150,7 +151,11 @@ public final class LookupJoinOperator implements Operator {
         for (@Nullable Object[] match = nextMatch(lookup);
                 match != null;
                 match = nextMatch(lookup)) {
-            if (frame.passes(node.filter(), match)) {
+            IndexAccess.Recheck recheck = reader.recheck();
+            if ((recheck == null
+                            || frame.passes(
+                                    recheck.condition(), RowArrays.joined(lookup.row(), match)))
+                    && frame.passes(node.filter(), match)) {
                 @Nullable Object[] both = RowArrays.joined(lookup.row(), match);
                 if (frame.passes(node.residual(), both)) {
                     return both;
@@ -164,7 +169,13 @@ public final class LookupJoinOperator implements Operator {
         Iterator<Match> matches = lookup.matches();
         if (matches == null) {
             KeyValue found = reader.next();
-            return found == null ? null : decode(found);
+            if (found == null) {
+                return null;
+            }
+            IndexAccess.Recheck recheck = reader.recheck();
+            return recheck == null
+                    ? decode(found)
+                    : TableScanOperator.decode(recheck.rows(), node.withKey(), found);
         }
         if (!matches.hasNext()) {
             return null;

@@ -1,9 +1,17 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.exec.postings.PostingScan;
+import io.quorate.sql.exec.postings.TermSearches;
 import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.inverted.TermQuery;
+import io.quorate.sql.inverted.TermSearch;
 import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.plan.TermCondition;
+import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.RowCursor;
@@ -16,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// ranges one after the other, rows behind secondary entries in batches that grow.
 public final class IndexReader {
     private static final int FIRST_BATCH_ROWS = 16;
+    private static final int FIRST_BATCH_POSTINGS = 128;
     private static final int FIRST_BATCH_POINTS = 512;
     private static final int BATCH_ROWS_MAX = 2_048;
 
@@ -33,6 +42,11 @@ public final class IndexReader {
     private final KeyReader batch;
     private Iterator<ByteSlice> points = List.<ByteSlice>of().iterator();
     private @Nullable IndexUnion union;
+    private @Nullable PostingScan postings;
+
+    /// What the references of postings lack to be row keys.
+    private ByteSlice rowPrefix = ByteSlice.EMPTY;
+
     private @Nullable RowCursor cursor;
     private int batchRows = FIRST_BATCH_ROWS;
 
@@ -53,7 +67,12 @@ public final class IndexReader {
     /// @param expectedRows as in [io.quorate.sql.exec.runtime.Operator#expect]; 0 if unknown
     public void start(@Nullable Object[] row, int expectedRows) {
         close();
-        int usualRows = access.isPoint() ? FIRST_BATCH_POINTS : FIRST_BATCH_ROWS;
+        int usualRows =
+                switch (access.kind()) {
+                    case POINTS -> FIRST_BATCH_POINTS;
+                    case RANGES, UNION -> FIRST_BATCH_ROWS;
+                    case TERMS -> FIRST_BATCH_POSTINGS;
+                };
         batchRows = expectedRows == 0 ? usualRows : Math.min(expectedRows, usualRows);
         wantedRows = expectedRows;
         switch (access.kind()) {
@@ -68,8 +87,33 @@ public final class IndexReader {
                                     KeyRanges.ranges(rows, access, access.index(), frame, row),
                                     access.reverse(),
                                     expectedRows);
-            case UNION -> union = new IndexUnion(rows, access, frame, row);
+            case UNION, TERMS -> startSearch(row, expectedRows);
         }
+    }
+
+    private void startSearch(@Nullable Object[] row, int expectedRows) {
+        TermCondition<Scalar> condition = access.search();
+        TermSearch search =
+                condition == null || !frame.admits(access.guard(), row)
+                        ? TermSearch.NOTHING
+                        : TermSearches.of(rows.table(), condition, frame, row);
+        if (search.query() instanceof TermQuery.All) {
+            List<KeyRange> table = List.of(Keys.ofIndex(rows.table(), access.index()));
+            cursor = new RangeCursor(transaction, table, access.reverse(), expectedRows);
+            return;
+        }
+        if (!(search.query() instanceof TermQuery.None)) {
+            rowPrefix = Keys.ofIndex(rows.table(), access.index()).start();
+            postings = new PostingScan(search, transaction, frame.run().workspace(), expectedRows);
+        }
+        if (access.kind() == IndexAccess.Kind.UNION) {
+            union = new IndexUnion(rows, access, this::nextPosting, frame, row);
+        }
+    }
+
+    /// What the row that was read last must still satisfy; null if the index has decided.
+    public IndexAccess.@Nullable Recheck recheck() {
+        return postings != null && postings.isExact() ? null : access.recheck();
     }
 
     /// The next row of the table, or entry, as key and value; null after the last.
@@ -119,11 +163,19 @@ public final class IndexReader {
         if (union != null) {
             return union.next();
         }
+        if (postings != null) {
+            return nextPosting();
+        }
         if (cursor == null) {
             return points.hasNext() ? points.next() : null;
         }
         KeyValue entry = cursor.next();
         return entry == null ? null : rows.rowKeyOf(access.index(), entry.key(), entry.value());
+    }
+
+    private @Nullable ByteSlice nextPosting() {
+        ByteSlice reference = postings == null ? null : postings.next();
+        return reference == null ? null : rowPrefix.concat(reference);
     }
 
     public void close() {
@@ -137,6 +189,10 @@ public final class IndexReader {
         if (union != null) {
             union.close();
             union = null;
+        }
+        if (postings != null) {
+            postings.close();
+            postings = null;
         }
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +44,13 @@ public final class IndexScanOperator implements Operator {
     @Override
     public @Nullable Object @Nullable [] next() {
         for (KeyValue found = reader.next(); found != null; found = reader.next()) {
-            @Nullable Object[] row = decode(found);
-            if (filter == null || filter.holds(frame, row)) {
+            IndexAccess.Recheck recheck = reader.recheck();
+            @Nullable Object[] row =
+                    recheck == null
+                            ? decode(found)
+                            : TableScanOperator.decode(recheck.rows(), node.withKey(), found);
+            if ((recheck == null || frame.passes(recheck.condition(), row))
+                    && (filter == null || filter.holds(frame, row))) {
                 return row;
             }
         }

@@ -14,6 +14,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of the rows that several indexes lead to, sorted and distinct. Spills beyond `work_mem`.
@@ -22,7 +23,13 @@ final class IndexUnion implements AutoCloseable {
     private final RowSource sorted;
     private @Nullable ByteSlice last;
 
-    IndexUnion(TableRows rows, IndexAccess access, Frame frame, @Nullable Object[] outer) {
+    /// @param searched the row keys that the access finds in inverted indexes; null after the last
+    IndexUnion(
+            TableRows rows,
+            IndexAccess access,
+            Supplier<@Nullable ByteSlice> searched,
+            Frame frame,
+            @Nullable Object[] outer) {
         SortKey order = new SortKey(0, SqlType.BYTEA, access.reverse(), false);
         sorter = new Sorter(frame.run().workspace(), new RowOrder(List.of(order)));
         for (IndexDescriptor index : access.indexes()) {
@@ -38,6 +45,9 @@ final class IndexUnion implements AutoCloseable {
                     sorter.add(new Object[] {key});
                 }
             }
+        }
+        for (ByteSlice key = searched.get(); key != null; key = searched.get()) {
+            sorter.add(new Object[] {key});
         }
         sorted = sorter.sorted();
     }

@@ -62,11 +62,8 @@ final class ScanPrefetcher {
         this.node = node;
         access = node.access();
         isPredictable =
-                access.kind() != IndexAccess.Kind.UNION
-                        && access.spans().stream()
-                                .flatMap(span -> span.columns().stream())
-                                .flatMap(List::stream)
-                                .flatMap(constraint -> constraint.operands().stream())
+                (access.isPoint() || access.kind() == IndexAccess.Kind.RANGES)
+                        && access.operands()
                                 .noneMatch(operand ->
                                         Exprs.isVolatile(operand.expr())
                                                 || !operand.subplans().isEmpty());

@@ -1,7 +1,10 @@
 package io.quorate.sql.optimize.cost;
 
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.range.TableRead;
+import java.util.List;
 
 /// The cost of each physical operator, without that of its inputs.
 public final class CostModel {
@@ -24,6 +27,16 @@ public final class CostModel {
     private static final double RANGE_ROWS = 150;
 
     private static final double UNCHARGED_RANGES = 512;
+
+    private static final double POSTING_BYTES = 24;
+
+    /// Searching a document, array or text of one row, and doing so in an index expression such as `to_tsvector`.
+    private static final double SEARCH_CPU = 2;
+
+    private static final double COMPUTED_SEARCH_CPU = 20;
+
+    /// Added to a table scan under `enable_seqscan = off`.
+    public static final Cost DISABLED = Cost.ofCpu(1e10);
 
     private static final double EXPRESSION_CPU = 0.05;
     private static final double HASH_BUILD_CPU = 1;
@@ -71,13 +84,40 @@ public final class CostModel {
     public static Cost indexScan(
             TableDescriptor table, AccessPath path, boolean covering, double entries) {
         double tableBytes = entries * rowBytes(table.columns().size());
-        if (path.index().primary() && !path.isUnion()) {
+        if (path.isClustered()) {
             return new Cost(entries, 0, 1, tableBytes);
         }
         double entryBytes = entries * rowBytes(path.index().columnIds().size());
         return covering
                 ? new Cost(entries * ENTRY_ROWS, 0, 1, entryBytes)
                 : new Cost(entries * (ENTRY_ROWS + FETCH_ROWS), 0, 2, tableBytes);
+    }
+
+    /// Reads entries of inverted indexes, and the rows that they lead to.
+    public static Cost termSearch(TableDescriptor table, double entries, double rows) {
+        return new Cost(
+                entries + rows * FETCH_ROWS,
+                0,
+                2,
+                entries * POSTING_BYTES + rows * rowBytes(table.columns().size()));
+    }
+
+    /// Evaluates those of the conjuncts that an inverted index could have answered. Other filters cost little beside
+    /// reading their row.
+    ///
+    /// @param conjuncts over the table's row
+    public static Cost filter(TableRead read, List<Expr> conjuncts, double rows) {
+        if (!read.hasTerms()) {
+            return Cost.ZERO;
+        }
+        double cpu = 0;
+        for (Expr conjunct : conjuncts) {
+            cpu +=
+                    read.searchesValue(conjunct, true)
+                            ? COMPUTED_SEARCH_CPU
+                            : read.searchesValue(conjunct, false) ? SEARCH_CPU : 0;
+        }
+        return Cost.ofCpu(rows * cpu);
     }
 
     /// @param scan the cost of the path for one outer row

@@ -90,5 +90,37 @@ public final class Selectivities {
                     ? scan.getTable().getRowCount()
                     : 0;
         }
+
+        @Override
+        public @Nullable Double byTerms(Expr conjunct) {
+            for (Expr side : conjunct.children()) {
+                int slot = Exprs.slots(side).nextSetBit(0);
+                Column origin = slot < 0 ? null : origins.apply(slot);
+                if (origin != null
+                        && origin.node() instanceof LogicalScan scan
+                        && scan.read().hasTerms()) {
+                    Double share = scan.read().termSelectivity(over(scan, conjunct));
+                    if (share != null) {
+                        return share;
+                    }
+                }
+            }
+            return null;
+        }
+
+        /// The expression over the row of a scan, with unknown values in place of other columns.
+        private Expr over(LogicalScan scan, Expr expr) {
+            return Exprs.rewrite(
+                    expr,
+                    each -> {
+                        if (!(each instanceof Expr.ColumnRef column)) {
+                            return each;
+                        }
+                        Column origin = origins.apply(column.slot());
+                        return origin != null && origin.node().equals(scan)
+                                ? new Expr.ColumnRef(origin.slot(), column.type())
+                                : new Expr.Correlated(0, column.type());
+                    });
+        }
     }
 }

@@ -71,5 +71,9 @@ public enum PlannerRule {
     /// FOR UPDATE locks rows in batches.
     BATCH_LOCKS,
     /// Filters, groups and limits are computed by the regions that hold the rows.
-    REGION_WORK
+    REGION_WORK,
+    /// Tables are read by inverted indexes.
+    TERM_SEARCH,
+    /// A table is scanned where that is cheaper than an index.
+    TABLE_SCAN
 }

@@ -102,7 +102,7 @@ public final class Implementations {
         boolean byKey = false;
         if (uses(PlannerRule.INDEX_ACCESS)) {
             for (AccessPath path : scan.read().paths()) {
-                if (path.isByRowKey() && !uses(PlannerRule.ROW_KEY_ACCESS)) {
+                if (!path.isAllowedBy(rules)) {
                     continue;
                 }
                 if (mayNeedOrder || path.isConstrained()) {
@@ -120,7 +120,9 @@ public final class Implementations {
 
     private SeqScan seqScan(LogicalScan scan) {
         return new SeqScan(
-                scan, uses(PlannerRule.REGION_WORK) ? pushdown.portableConjuncts(scan.read()) : -1);
+                scan,
+                uses(PlannerRule.REGION_WORK) ? pushdown.portableConjuncts(scan.read()) : -1,
+                !uses(PlannerRule.TABLE_SCAN));
     }
 
     /// A scan of the input that its regions filter completely; null if the input is none.

@@ -67,12 +67,8 @@ record IndexLookup(
 
     private static IndexLookup of(
             LogicalScan scan, int outerWidth, AccessPath path, @Nullable MemberFilter pruning) {
-        Cost once =
-                CostModel.indexScan(
-                        scan.read().requireTable(),
-                        path,
-                        read(scan, outerWidth, path).isCoveredBy(path, List.of()),
-                        IndexScan.entries(scan, path, outerWidth));
+        boolean covering = read(scan, outerWidth, path).isCoveredBy(path, List.of());
+        Cost once = IndexScan.cost(scan, path, outerWidth, covering, 1);
         return new IndexLookup(scan, outerWidth, path, once, pruning);
     }
 
@@ -117,7 +113,9 @@ record IndexLookup(
         }
         Function<Expr, Scalar> compiler = operand -> builder.compile(placed.apply(operand));
         IndexAccess access =
-                path.access(compiler).withGuard(pruning == null ? null : pruning.guard(compiler));
+                scan.read()
+                        .access(path, outerWidth, compiler)
+                        .withGuard(pruning == null ? null : pruning.guard(compiler));
         Rel.Scan table = scan.read().scan();
         return new PlanNode.LookupJoin(
                 kind,

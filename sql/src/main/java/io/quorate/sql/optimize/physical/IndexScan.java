@@ -1,15 +1,21 @@
 package io.quorate.sql.optimize.physical;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.distribute.Distribution;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.Selectivities;
 import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.range.TermEstimate;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.Nodes;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +26,37 @@ record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOperator 
     /// with the order, as finished jobs do with their ids, and statistics do not show that.
     private static final double REJECTED_FIRST = 0.01;
 
-    /// The entries that a path reads for one set of operands.
+    /// What a path costs for one set of operands.
     ///
     /// @param firstSlot where the table's columns begin in the row that the path's conjuncts read
-    static double entries(LogicalScan scan, AccessPath path, int firstSlot) {
+    /// @param fraction of its rows that are read
+    static Cost cost(
+            LogicalScan scan, AccessPath path, int firstSlot, boolean covering, double fraction) {
+        TableRead read = scan.read();
+        TableDescriptor table = read.requireTable();
+        TermEstimate search =
+                path.estimateSearch(table, each -> Selectivities.ofScan(scan, firstSlot).of(each));
+        Cost cost = Cost.ZERO;
+        double rows = 0;
+        List<Expr> evaluated = new ArrayList<>(path.rest());
+        if (search == null || path.isUnion()) {
+            rows = entries(scan, path, firstSlot) * fraction;
+            cost = CostModel.indexScan(table, path, covering, rows);
+        }
+        if (search != null) {
+            double tableRows = scan.getTable().getRowCount();
+            double entries = search.sorted() + (search.entries() - search.sorted()) * fraction;
+            double found = Math.max(1, tableRows * search.rows()) * fraction;
+            cost = cost.plus(CostModel.termSearch(table, tableRows * entries, found));
+            rows += found;
+            evaluated.addAll(search.isExact() ? List.of() : path.rechecked());
+        }
+        evaluated.removeIf(each -> !Slots.isOn(each, firstSlot, Integer.MAX_VALUE));
+        evaluated.replaceAll(each -> Exprs.shift(each, -firstSlot));
+        return cost.plus(CostModel.filter(read, evaluated, rows));
+    }
+
+    private static double entries(LogicalScan scan, AccessPath path, int firstSlot) {
         if (path.isPoint()) {
             return path.seeks();
         }
@@ -51,12 +84,7 @@ record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOperator 
         if (required.isOrdered() && !path.rest().isEmpty()) {
             fraction += (1 - fraction) * REJECTED_FIRST;
         }
-        TableRead read = scan.read();
-        return CostModel.indexScan(
-                read.requireTable(),
-                path,
-                read.isCoveredBy(path, path.rest()),
-                entries(scan, path, 0) * fraction);
+        return cost(scan, path, 0, scan.read().isCoveredBy(path, path.rest()), fraction);
     }
 
     @Override

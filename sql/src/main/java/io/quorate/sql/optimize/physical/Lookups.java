@@ -40,8 +40,7 @@ final class Lookups implements InputCosts {
         }
         if (Nodes.logical(inner) instanceof LogicalScan) {
             return IndexLookup.all(inner, outerWidth, conjuncts).stream()
-                    .filter(each ->
-                            rules.contains(PlannerRule.ROW_KEY_ACCESS) || !each.path().isByRowKey())
+                    .filter(each -> each.path().isAllowedBy(rules))
                     .toList();
         }
         // Join ordering has already compared such a side with lookups into its inputs.

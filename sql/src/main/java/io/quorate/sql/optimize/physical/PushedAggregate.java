@@ -31,6 +31,7 @@ record PushedAggregate(RelNode node, Rel.Aggregate aggregate, SeqScan scan)
         // Partial results take the place of the columns that they are computed from.
         int columns = Math.min(Nodes.width(node), scan.scan().read().columns().cardinality());
         return CostModel.pushedScan(scan.tableRows(), matching - sent, sent, columns)
+                .plus(scan.surcharge(scan.tableRows()))
                 .plus(HashAggregate.cost(aggregate, sent));
     }
 

@@ -32,6 +32,7 @@ record PushedTopN(Sort node, SortSpec spec, SeqScan scan) implements PhysicalOpe
         double sent = Math.min(matching, kept * GroupCount.requests(scan.tableRows()));
         int columns = scan.scan().read().columns().cardinality();
         return CostModel.pushedScan(scan.tableRows(), matching - sent, sent, columns)
+                .plus(scan.surcharge(scan.tableRows()))
                 .plus(CostModel.topN(sent, kept));
     }
 

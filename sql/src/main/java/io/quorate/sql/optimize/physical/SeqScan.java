@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param pushed how many leading conjuncts the regions evaluate; the gateway evaluates the rest, so their
 ///     order is kept. -1 if the gateway reads whole rows
-record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
+/// @param isDisabled whether it is only for want of another plan
+record SeqScan(LogicalScan scan, int pushed, boolean isDisabled) implements PhysicalOperator {
     boolean isFullyPushed() {
         return pushed == scan.read().conjuncts().size();
     }
@@ -51,12 +52,19 @@ record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
         // Rows in a range of the primary key lie together, perhaps at the end of the table.
         boolean clustered =
                 scan.read().paths().stream()
-                        .anyMatch(path ->
-                                path.index().primary() && !path.isUnion() && path.isConstrained());
+                        .anyMatch(path -> path.isClustered() && path.isConstrained());
+        double read = clustered ? tableRows() : tableRows() * fraction;
         return CostModel.tableScan(
-                clustered ? tableRows() : tableRows() * fraction,
-                sentRows() * fraction,
-                pushed < 0 ? Nodes.width(scan) : sentColumns().cardinality());
+                        read,
+                        sentRows() * fraction,
+                        pushed < 0 ? Nodes.width(scan) : sentColumns().cardinality())
+                .plus(surcharge(read));
+    }
+
+    /// What it costs besides reading and sending rows.
+    Cost surcharge(double rowsRead) {
+        return CostModel.filter(scan.read(), scan.read().conjuncts(), rowsRead)
+                .plus(isDisabled ? CostModel.DISABLED : Cost.ZERO);
     }
 
     @Override
@@ -65,7 +73,7 @@ record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
                         && sentColumns().stream()
                                 .mapToObj(Nodes.types(scan)::get)
                                 .allMatch(Distribution::isPortable)
-                ? CostModel.tableScan(tableRows(), 0, 0)
+                ? CostModel.tableScan(tableRows(), 0, 0).plus(surcharge(tableRows()))
                 : null;
     }
 

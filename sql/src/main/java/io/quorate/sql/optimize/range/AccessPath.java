@@ -4,20 +4,25 @@ import io.quorate.sql.algebra.AggregateCall.Order;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.plan.TermCondition;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/// One way to read the rows of a table that satisfy a predicate: spans of an index in one direction, or a
-/// union of spans of several indexes.
+/// One way to read the rows of a table that satisfy a predicate: spans of an index in one direction, a search of
+/// inverted indexes, or a union of several of these.
 public final class AccessPath {
     private final IndexDescriptor index;
     private final List<Span> spans;
+    private final @Nullable TermCondition<Expr> search;
     private final List<Expr> conditions;
     private final List<Expr> implied;
     private final List<Expr> rest;
@@ -29,6 +34,7 @@ public final class AccessPath {
     AccessPath(
             IndexDescriptor index,
             List<Span> spans,
+            @Nullable TermCondition<Expr> search,
             List<Expr> conditions,
             List<Expr> implied,
             List<Expr> rest,
@@ -36,12 +42,16 @@ public final class AccessPath {
             boolean reverse) {
         this.index = index;
         this.spans = spans;
+        this.search = search;
         this.conditions = conditions;
         this.implied = implied;
         this.rest = rest;
         this.order = order;
         this.reverse = reverse;
-        this.kind = kindOf(index, spans);
+        this.kind =
+                search == null
+                        ? kindOf(index, spans)
+                        : spans.isEmpty() ? IndexAccess.Kind.TERMS : IndexAccess.Kind.UNION;
     }
 
     private static IndexAccess.Kind kindOf(IndexDescriptor index, List<Span> spans) {
@@ -55,14 +65,15 @@ public final class AccessPath {
         return points ? IndexAccess.Kind.POINTS : IndexAccess.Kind.RANGES;
     }
 
-    /// For a union, the primary index.
+    /// For a union or a search, the primary index.
     public IndexDescriptor index() {
         return index;
     }
 
-    /// Whether it reads rows by their `ctid`.
-    public boolean isByRowKey() {
-        return spans.stream().anyMatch(Span::byRowKey);
+    public boolean isAllowedBy(Set<PlannerRule> rules) {
+        return (rules.contains(PlannerRule.ROW_KEY_ACCESS)
+                        || spans.stream().noneMatch(Span::byRowKey))
+                && (rules.contains(PlannerRule.TERM_SEARCH) || search == null);
     }
 
     /// The conjuncts that narrow the scan.
@@ -90,6 +101,22 @@ public final class AccessPath {
         return kind == IndexAccess.Kind.UNION;
     }
 
+    /// Whether it reads only a range of the primary index.
+    public boolean isClustered() {
+        return index.primary() && !isUnion() && search == null;
+    }
+
+    /// The conjuncts besides [#rest] that a row must satisfy if the search turns out to be inexact.
+    public List<Expr> rechecked() {
+        return kind == IndexAccess.Kind.TERMS ? conditions : List.of();
+    }
+
+    /// Null if it has no search.
+    public @Nullable TermEstimate estimateSearch(
+            TableDescriptor table, ToDoubleFunction<Expr> estimator) {
+        return search == null ? null : TermEstimate.of(table, search, estimator);
+    }
+
     /// About how many keys or ranges it reads.
     public int seeks() {
         long seeks = 0;
@@ -99,7 +126,7 @@ public final class AccessPath {
         return Math.clamp(seeks, 1, Integer.MAX_VALUE);
     }
 
-    /// The entries that it reads, as a fraction of the table's rows.
+    /// The entries that its spans read, as a fraction of the table's rows.
     public double selectivity(ToDoubleFunction<Expr> estimator) {
         double sum = 0;
         for (Span span : spans) {
@@ -114,8 +141,8 @@ public final class AccessPath {
         if (order.satisfies(wanted, reverse)) {
             return this;
         }
-        return order.satisfies(wanted, !reverse)
-                ? new AccessPath(index, spans, conditions, implied, rest, order, !reverse)
+        return kind != IndexAccess.Kind.TERMS && order.satisfies(wanted, !reverse)
+                ? new AccessPath(index, spans, search, conditions, implied, rest, order, !reverse)
                 : null;
     }
 
@@ -141,7 +168,15 @@ public final class AccessPath {
             planned.add(new IndexAccess.Span(span.index(), List.copyOf(columns), span.byRowKey()));
         }
         return new IndexAccess(
-                index, kind, List.copyOf(planned), reverse, conditions, implied, null);
+                index,
+                kind,
+                List.copyOf(planned),
+                search == null ? null : search.map(compiler),
+                null,
+                reverse,
+                conditions,
+                implied,
+                null);
     }
 
     List<Span> spans() {

@@ -8,6 +8,9 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.plan.TermCondition;
+import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -51,8 +54,8 @@ public final class AccessPaths {
                 each -> expressions.put(each.position(), Exprs.shift(each.value(), firstSlot)));
     }
 
-    /// One path for each index that holds all matching rows, constrained or not, and a union for each OR whose
-    /// branches need different indexes.
+    /// One path for each ordered index that holds all matching rows, constrained or not, one search of all
+    /// inverted indexes, and a union for each OR whose branches need different indexes.
     ///
     /// @param hidden the expressions and predicates of the table's indexes, over the table's own row
     /// @param firstSlot where the table's columns begin in the row that the conjuncts refer to
@@ -65,10 +68,15 @@ public final class AccessPaths {
             Predicate<Expr> isGiven) {
         AccessPaths finder = new AccessPaths(table, hidden, firstSlot, isGiven);
         List<AccessPath> paths = finder.scans(table.validIndexes(), conjuncts);
+        TermMatcher terms = finder.termMatcher();
+        AccessPath search = finder.search(terms, conjuncts);
+        if (search != null) {
+            paths.add(search);
+        }
         for (Expr conjunct : conjuncts) {
             AccessPath union =
                     conjunct instanceof Expr.Or or && table.validIndexes().size() > 1
-                            ? finder.union(or, conjuncts)
+                            ? finder.union(or, terms, conjuncts)
                             : null;
             if (union != null) {
                 paths.add(union);
@@ -94,6 +102,59 @@ public final class AccessPaths {
         return null;
     }
 
+    /// For predicates over the table's own row, whose other operands need not be known before the scan.
+    static TermMatcher termMatcher(TableDescriptor table, List<Assignment> hidden) {
+        return new AccessPaths(table, hidden, 0, operand -> Exprs.slots(operand).isEmpty())
+                .termMatcher();
+    }
+
+    private TermMatcher termMatcher() {
+        List<TermMatcher.Column> columns = new ArrayList<>(0);
+        for (IndexDescriptor index : table.validIndexes()) {
+            List<OperatorClass> classes = IndexTerms.classesOf(index);
+            Expr predicate = predicateOf(index);
+            for (int i = 0;
+                    predicate != null && i < classes.size() && i < columnsOf(index).size();
+                    i++) {
+                columns.add(
+                        new TermMatcher.Column(
+                                index,
+                                i,
+                                columnsOf(index).get(i).expr(),
+                                classes.get(i),
+                                predicate));
+            }
+        }
+        return new TermMatcher(table, columns, isGiven);
+    }
+
+    /// Intersects all that inverted indexes narrow: the executor finds the most selective part. Null if they narrow nothing.
+    private @Nullable AccessPath search(TermMatcher terms, List<Expr> conjuncts) {
+        List<TermCondition<Expr>> parts = new ArrayList<>(0);
+        List<Expr> conditions = new ArrayList<>(0);
+        List<Expr> rest = new ArrayList<>();
+        for (Expr conjunct : conjuncts) {
+            TermCondition<Expr> part = terms.match(conjunct, conjuncts);
+            if (part == null) {
+                rest.add(conjunct);
+            } else {
+                parts.add(part);
+                conditions.add(conjunct);
+            }
+        }
+        return parts.isEmpty()
+                ? null
+                : new AccessPath(
+                        table.primary(),
+                        List.of(),
+                        new TermCondition.AllOf<>(parts),
+                        conditions,
+                        List.of(),
+                        rest,
+                        orderOf(table.primary(), conjuncts),
+                        false);
+    }
+
     private List<AccessPath> scans(List<IndexDescriptor> indexes, List<Expr> conjuncts) {
         List<AccessPath> paths = new ArrayList<>();
         for (IndexDescriptor index : indexes) {
@@ -105,16 +166,13 @@ public final class AccessPaths {
         return paths;
     }
 
-    /// Null if the index may lack a matching row.
+    /// Null if the index has no order, or may lack a matching row.
     private @Nullable AccessPath scan(IndexDescriptor index, List<Expr> conjuncts) {
         List<KeyColumn> columns = columnsOf(index);
-        if (columns.size() < index.columnIds().size()) {
+        if (!index.isOrdered() || columns.size() < index.columnIds().size()) {
             return null;
         }
-        Expr predicate =
-                index.isPartial()
-                        ? expressionAt(table.positionOf(index.predicateId()))
-                        : Expr.Constant.TRUE;
+        Expr predicate = predicateOf(index);
         if (predicate == null || (index.isPartial() && !Implication.holds(conjuncts, predicate))) {
             return null;
         }
@@ -128,11 +186,19 @@ public final class AccessPaths {
         return new AccessPath(
                 index,
                 match.spans(),
+                null,
                 match.conditions(),
                 implied,
                 rest,
                 orderOf(index, conjuncts),
                 false);
+    }
+
+    /// Null if the binder did not supply it.
+    private @Nullable Expr predicateOf(IndexDescriptor index) {
+        return index.isPartial()
+                ? expressionAt(table.positionOf(index.predicateId()))
+                : Expr.Constant.TRUE;
     }
 
     /// Null unless the conjunct lists values of `ctid`, which follows the columns in a scan with keys.
@@ -159,6 +225,7 @@ public final class AccessPaths {
         return new AccessPath(
                 table.primary(),
                 spans,
+                null,
                 List.of(conjunct),
                 List.of(),
                 rest,
@@ -181,13 +248,14 @@ public final class AccessPaths {
         return indexes;
     }
 
-    /// Null unless every branch has an index, and not all the same one.
-    private @Nullable AccessPath union(Expr.Or or, List<Expr> conjuncts) {
+    /// Null unless every branch has an index, and one scan or search cannot serve them all.
+    private @Nullable AccessPath union(Expr.Or or, TermMatcher terms, List<Expr> conjuncts) {
         List<Expr> branches = branches(or).toList();
         if (branches.size() > UNION_BRANCHES_MAX) {
             return null;
         }
         List<Span> spans = new ArrayList<>();
+        List<TermCondition<Expr>> searches = new ArrayList<>();
         for (Expr branch : branches) {
             List<Expr> own = Exprs.conjuncts(branch);
             List<Expr> all = new ArrayList<>(own);
@@ -197,17 +265,23 @@ public final class AccessPaths {
                             .filter(path -> !Collections.disjoint(path.conditions(), own))
                             .max(NARROWNESS)
                             .orElse(null);
-            if (best == null) {
+            if (best != null) {
+                spans.addAll(best.spans());
+                continue;
+            }
+            TermCondition<Expr> search = terms.match(branch, all);
+            if (search == null) {
                 return null;
             }
-            spans.addAll(best.spans());
+            searches.add(search);
         }
-        if (spans.stream().map(Span::index).distinct().count() < 2) {
+        if (spans.stream().map(Span::index).distinct().count() < (searches.isEmpty() ? 2 : 1)) {
             return null;
         }
         return new AccessPath(
                 table.primary(),
                 spans,
+                searches.isEmpty() ? null : new TermCondition.AnyOf<>(searches),
                 List.of(or),
                 List.of(),
                 conjuncts,

@@ -6,18 +6,22 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
+import io.quorate.sql.plan.TermCondition;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What a query reads of one table or system view: the rows that satisfy some conjuncts, and some columns.
@@ -30,6 +34,7 @@ public final class TableRead {
     private final List<Expr> conjuncts;
     private final BitSet columns;
     private @Nullable List<AccessPath> paths;
+    private @Nullable TermMatcher terms;
 
     /// All rows and columns.
     public TableRead(Rel.Scan scan) {
@@ -141,6 +146,69 @@ public final class TableRead {
         return table == null ? null : AccessPaths.byKey(table, scan.hidden(), conjuncts);
     }
 
+    /// The selectivity of a call that an inverted index could narrow, by the statistics of terms. Null for any other predicate,
+    /// and for a comparison of whole values.
+    ///
+    /// @param predicate over the table's row
+    public @Nullable Double termSelectivity(Expr predicate) {
+        return terms().candidates(typed(predicate, 0)).stream()
+                .filter(each -> !TermCondition.isComparison(each.match().operator()))
+                .map(TermMatcher.Candidate::estimate)
+                .filter(estimate -> !estimate.isEverything())
+                .map(TermEstimate::rows)
+                .min(Double::compare)
+                .orElse(null);
+    }
+
+    /// Whether the table has an inverted index.
+    public boolean hasTerms() {
+        TableDescriptor table = table();
+        return table != null && !table.indexes().stream().allMatch(IndexDescriptor::isOrdered);
+    }
+
+    /// Whether a predicate over the table's row searches a value that an inverted index holds the terms of.
+    ///
+    /// @param isComputed whether to look for index expressions instead of columns
+    public boolean searchesValue(Expr predicate, boolean isComputed) {
+        return Exprs.any(
+                predicate,
+                each ->
+                        terms().searches(
+                                        each,
+                                        value -> (value instanceof Expr.ColumnRef) != isComputed));
+    }
+
+    private TermMatcher terms() {
+        if (terms == null) {
+            terms = AccessPaths.termMatcher(requireTable(), scan.hidden());
+        }
+        return terms;
+    }
+
+    /// The path as part of a plan. No condition of the statement is rechecked on a row that the policies hide.
+    ///
+    /// @param firstSlot where the table's columns begin in the row that the path's conjuncts read
+    public IndexAccess access(AccessPath path, int firstSlot, Function<Expr, Scalar> compiler) {
+        IndexAccess access = path.access(compiler);
+        if (path.rechecked().isEmpty()) {
+            return access;
+        }
+        List<Expr> checks = new ArrayList<>(path.rechecked());
+        if (!policy.isEmpty()) {
+            checks.removeIf(each -> isOfPolicy(each, firstSlot));
+            checks.addFirst(
+                    new Expr.IsTruth(Exprs.shift(Exprs.and(policy), firstSlot), true, false));
+        }
+        BitSet read =
+                Slots.union(Slots.of(checks), Slots.of(path.rest()))
+                        .get(firstSlot, firstSlot + scan.types().size());
+        return access.withRecheck(
+                new IndexAccess.Recheck(
+                        new TableRows(
+                                requireTable(), scan.withKey() ? null : Slots.union(columns, read)),
+                        compiler.apply(Exprs.and(checks))));
+    }
+
     /// Restores the type modifiers of the table's columns, which index expressions are matched with.
     ///
     /// @param firstSlot where the table's columns begin in the row that the expression reads
@@ -173,7 +241,7 @@ public final class TableRead {
                 rows(path.rest()),
                 scan.alias(),
                 scan.withKey(),
-                path.access(compiler::compile).withGuard(guard(compiler)),
+                access(path, 0, compiler::compile).withGuard(guard(compiler)),
                 filter(path.rest(), compiler),
                 rows);
     }

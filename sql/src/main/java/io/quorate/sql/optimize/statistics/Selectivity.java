@@ -38,6 +38,9 @@ public final class Selectivity {
 
         /// The rows of the column's table if the column is a unique key, which needs no ANALYZE; else 0.
         double distinctByKey(int slot);
+
+        /// The selectivity of a call that an inverted index could narrow; null for any other conjunct.
+        @Nullable Double byTerms(Expr conjunct);
     }
 
     public Selectivity(Columns columns) {
@@ -196,6 +199,10 @@ public final class Selectivity {
     }
 
     private double byValues(Expr conjunct) {
+        Double byTerms = columns.byTerms(conjunct);
+        if (byTerms != null) {
+            return Math.max(ColumnSelectivity.LEAST, byTerms);
+        }
         Double passing = passing(conjunct);
         return passing == null ? byForm(conjunct) : passing;
     }

@@ -276,12 +276,7 @@ final class Explainer {
     }
 
     private String conditions(IndexAccess access, List<String> names, List<Subplan> subplans) {
-        access.spans().stream()
-                .flatMap(span -> span.columns().stream())
-                .flatMap(List::stream)
-                .flatMap(constraint -> constraint.operands().stream())
-                .distinct()
-                .forEach(operand -> register(operand, subplans));
+        access.operands().distinct().forEach(operand -> register(operand, subplans));
         if (access.conditions().isEmpty()) {
             return "";
         }

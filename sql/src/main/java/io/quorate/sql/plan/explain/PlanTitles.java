@@ -132,6 +132,7 @@ final class PlanTitles {
             case POINTS -> "Index Lookup";
             case RANGES -> "Index Scan";
             case UNION -> "Index Union";
+            case TERMS -> "Inverted Index Scan";
         };
     }
 

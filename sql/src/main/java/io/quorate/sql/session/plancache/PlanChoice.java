@@ -68,7 +68,9 @@ public final class PlanChoice {
             judgement = known;
         }
         return known.dependsOnValues()
-                && (customRuns < CUSTOM_FIRST || known.cost() >= customCost / customRuns)
+                && (customRuns < CUSTOM_FIRST
+                        || known.cost() >= customCost / customRuns
+                        || ShortScan.searchesTerms(generic.physical()))
                 && !ShortScan.serves(generic.physical(), values);
     }
 

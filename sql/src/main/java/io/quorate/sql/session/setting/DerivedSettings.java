@@ -21,10 +21,14 @@ public final class DerivedSettings {
     /// The settings that switch an operator off.
     private static final Map<String, PlannerRule> OPERATOR_SWITCHES =
             Map.of(
+                    "enable_bitmapscan",
+                    PlannerRule.TERM_SEARCH,
                     "enable_incremental_sort",
                     PlannerRule.INCREMENTAL_SORT,
                     "enable_mergejoin",
                     PlannerRule.MERGE_JOIN,
+                    "enable_seqscan",
+                    PlannerRule.TABLE_SCAN,
                     "enable_tidscan",
                     PlannerRule.ROW_KEY_ACCESS);
 

@@ -76,8 +76,10 @@ final class SettingCatalog {
         applied("default_transaction_isolation", "read committed", SettingCatalog::isolation);
         applied("default_transaction_read_only", "off", bool());
         applied("distributed_queries", "auto", oneOf("auto", "on", "off"));
+        applied("enable_bitmapscan", "on", bool());
         applied("enable_incremental_sort", "on", bool());
         applied("enable_mergejoin", "on", bool());
+        applied("enable_seqscan", "on", bool());
         applied("enable_tidscan", "on", bool());
         applied("extra_float_digits", "1", SettingCatalog::floatDigits);
         applied("idle_in_transaction_session_timeout", "0", TIMEOUT);

@@ -250,7 +250,7 @@ final class ClientLimitsTest {
         refused(
                 connect()
                         .query(
-                                "SELECT count(set_config('enable_seqscan', 'off', true)) FROM generate_series(1, 100000000)"),
+                                "SELECT count(set_config('enable_hashagg', 'off', true)) FROM generate_series(1, 100000000)"),
                 "54000",
                 "session state");
     }
