@@ -1,7 +1,9 @@
 package io.quorate.sql.trigram;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.function.CallContext;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The measures of `pg_trgm`. Each is the number of trigrams that two sets share, divided by the size of their union.
 public enum Similarity {
@@ -33,6 +35,12 @@ public enum Similarity {
 
     public String defaultThreshold() {
         return defaultThreshold;
+    }
+
+    /// @param context null for the default
+    public double threshold(@Nullable CallContext context) {
+        String value = context == null ? null : context.setting(setting);
+        return Double.parseDouble(value == null ? defaultThreshold : value);
     }
 
     public float of(String wanted, String text) {

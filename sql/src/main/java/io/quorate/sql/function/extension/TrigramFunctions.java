@@ -3,7 +3,6 @@ package io.quorate.sql.function.extension;
 import static io.quorate.sql.function.registry.Args.floatAt;
 import static io.quorate.sql.function.registry.Args.textAt;
 
-import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.trigram.Similarity;
 import io.quorate.sql.trigram.Trigrams;
@@ -11,7 +10,6 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /// The functions and operators of `pg_trgm`. Those that read a threshold are stable, so regions never evaluate them.
 public final class TrigramFunctions {
@@ -29,7 +27,7 @@ public final class TrigramFunctions {
             }
         }
         registry.function("show_trgm", (c, a) -> shown(textAt(a, 0)));
-        registry.function("show_limit", (c, a) -> (float) threshold(Similarity.WHOLE, c));
+        registry.function("show_limit", (c, a) -> (float) Similarity.WHOLE.threshold(c));
         registry.function(
                 "set_limit",
                 (c, a) -> {
@@ -39,17 +37,11 @@ public final class TrigramFunctions {
                 });
     }
 
-    /// @param context null for the default
-    public static double threshold(Similarity measure, @Nullable CallContext context) {
-        String value = context == null ? null : context.setting(measure.setting());
-        return Double.parseDouble(value == null ? measure.defaultThreshold() : value);
-    }
-
     private static void operators(
             Registry registry, Similarity measure, String suffix, int wanted, int text) {
         registry.function(
                 measure.function() + suffix,
-                (c, a) -> measure.of(textAt(a, wanted), textAt(a, text)) >= threshold(measure, c));
+                (c, a) -> measure.of(textAt(a, wanted), textAt(a, text)) >= measure.threshold(c));
         registry.function(
                 measure.function() + "_dist" + suffix,
                 (c, a) -> 1 - measure.of(textAt(a, wanted), textAt(a, text)));

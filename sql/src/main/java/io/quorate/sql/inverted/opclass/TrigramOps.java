@@ -2,7 +2,6 @@ package io.quorate.sql.inverted.opclass;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.sql.function.extension.TrigramFunctions;
 import io.quorate.sql.inverted.TermExtractor;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
@@ -63,7 +62,7 @@ final class TrigramOps implements TermExtractor {
     private static Strategy similar(Similarity measure) {
         return (argument, context) -> {
             int[] trigrams = Trigrams.of((String) argument).distinct();
-            double threshold = TrigramFunctions.threshold(measure, context);
+            double threshold = measure.threshold(context);
             return TermSearch.lossy(
                     new Search()
                             .atLeast(Similarity.sharedMin(trigrams.length, threshold), trigrams));
