@@ -63,6 +63,8 @@
     <icu4j.version>79.1</icu4j.version>
     <prometheus.version>1.10.0</prometheus.version>
     <stringprep.version>2.4</stringprep.version>
+    <!-- Indexes store its stems. Lucene 10 has later stemmers than PostgreSQL 15. -->
+    <lucene.version>9.12.3</lucene.version>
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -135,6 +137,13 @@
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-text</artifactId><version>${commons-text.version}</version></dependency>
       <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version>
+        <!-- Only the Snowball stemmers and the stop words are used, and they need nothing else. -->
+        <exclusions>
+          <exclusion><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>

@@ -216,3 +216,12 @@ CREATE INDEX ON labelled ((labels OPERATOR(sales.->) 'a'::text));
 INSERT INTO labelled VALUES ('Crème', 'a=>"x\\y",b=>NULL'), ('other', '');
 CREATE VIEW similar_label AS SELECT sales.unaccent(l.name) AS plain, sales.akeys(l.labels) AS keys FROM labelled l
 WHERE l.name OPERATOR(sales.%) 'crèmes';
+
+CREATE TEXT SEARCH CONFIGURATION "Odd Name".prose (COPY = french);
+ALTER TEXT SEARCH CONFIGURATION "Odd Name".prose ALTER MAPPING FOR word WITH german_stem, simple;
+COMMENT ON TEXT SEARCH CONFIGURATION "Odd Name".prose IS 'Two languages';
+CREATE TABLE analyzed (body text, words tsvector, own tsvector GENERATED ALWAYS AS (to_tsvector('"Odd Name".prose', body)) STORED);
+CREATE TRIGGER analyzed_words BEFORE INSERT OR UPDATE ON analyzed
+    FOR EACH ROW EXECUTE FUNCTION tsvector_update_trigger(words, 'pg_catalog.english', body);
+CREATE INDEX ON analyzed USING gin (to_tsvector('english', body));
+INSERT INTO analyzed VALUES ('Les chevaux and Häuser');

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TextSearchDescriptor;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,10 @@ public final class Acls {
         }
         if (object == Schema.PUBLIC_OID) {
             return RoleDirectory.DATABASE_OWNER;
+        }
+        TextSearchDescriptor configuration = schema.searchConfiguration(object);
+        if (configuration != null) {
+            return configuration.owner();
         }
         SequenceDescriptor sequence = schema.sequence(object);
         return sequence != null && sequence.ownerTable() != 0

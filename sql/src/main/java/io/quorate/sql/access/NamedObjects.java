@@ -10,6 +10,9 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
+import io.quorate.sql.textsearch.catalog.TextSearchKind;
+import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +89,7 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
                     Stream.ofNullable(schema.catalog().database(name.last()))
                             .map(Securable::of)
                             .toList();
+            case TEXT_SEARCH_CONFIGURATION -> searchConfigurations(name);
             // An extension has no owner of its own; that of its database stands in.
             case EXTENSION ->
                     List.of(
@@ -97,6 +101,24 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
                                     name.last()));
             default -> null;
         };
+    }
+
+    private List<Securable> searchConfigurations(QualifiedName name) {
+        String written = usable(name);
+        TextSearchObject found =
+                written != null && !schema.hasNamespace(written)
+                        ? null
+                        : new TextSearchCatalog(schema)
+                                .find(TextSearchKind.CONFIGURATION, name.parts(), searchPath);
+        return found == null
+                ? List.of()
+                : List.of(
+                        new Securable(
+                                Kind.TYPE,
+                                found.oid(),
+                                found.kind().noun(),
+                                found.schema(),
+                                found.name()));
     }
 
     /// A table is also the type of its rows.

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
@@ -53,6 +54,23 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
 
     public static Securable of(DatabaseDescriptor database) {
         return new Securable(Kind.DATABASE, database.oid(), "database", "", database.name());
+    }
+
+    /// It has no privileges. Otherwise it follows the rules of a type.
+    public static Securable of(TextSearchDescriptor configuration, Schema schema) {
+        return new Securable(
+                Kind.TYPE,
+                configuration.oid(),
+                TextSearchDescriptor.NOUN,
+                configuration.schemaIn(schema),
+                configuration.name());
+    }
+
+    /// [#all], and the objects that have only an owner.
+    public static List<Securable> owned(Schema schema) {
+        List<Securable> owned = all(schema);
+        schema.database().searchConfigurations().forEach(each -> owned.add(of(each, schema)));
+        return owned;
     }
 
     /// All that a database holds, and all databases.

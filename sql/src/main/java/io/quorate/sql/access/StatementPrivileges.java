@@ -267,6 +267,9 @@ public final class StatementPrivileges {
             }
             case ObjectStatement.CreateSequence create ->
                     requireCreate(create.persistence(), create.name());
+            case ObjectStatement.CreateSearchConfiguration create -> requireCreate(create.name());
+            case ObjectStatement.AlterSearchMapping alter ->
+                    requireOwner(ObjectKind.TEXT_SEARCH_CONFIGURATION, alter.name());
             case ObjectStatement.CreateEnum create -> requireCreate(create.name());
             case ObjectStatement.CreateComposite create -> requireCreate(create.name());
             case ObjectStatement.CreateDomain create -> requireCreate(create.name());

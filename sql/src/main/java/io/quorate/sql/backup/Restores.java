@@ -19,6 +19,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RowSecurity;
+import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.TypeVersions;
 import io.quorate.sql.catalog.store.CatalogImage;
@@ -162,6 +163,10 @@ final class Restores {
                                 "the partitions and inheritors of this backup need cluster version "
                                         + Inheritance.CLUSTER_VERSION)
                         .withHint("Upgrade all nodes first.");
+            }
+            if (restored.databases().stream()
+                    .anyMatch(each -> !each.searchConfigurations().isEmpty())) {
+                TextSearchDescriptor.requireClusterVersion(env.clusterVersion());
             }
             TypeVersions.check(restored, env.clusterVersion());
             return restored.tables().stream()

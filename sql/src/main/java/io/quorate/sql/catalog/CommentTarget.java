@@ -32,6 +32,9 @@ public record CommentTarget(long classOid, long objectOid, int subId)
     /// `pg_extension`.
     public static final long EXTENSION = 3079;
 
+    /// `pg_ts_config`.
+    public static final long SEARCH_CONFIGURATION = 3602;
+
     /// `pg_database`.
     public static final long DATABASE = 1262;
 
@@ -46,6 +49,11 @@ public record CommentTarget(long classOid, long objectOid, int subId)
     /// Whether such an object has a comment from the start. An empty stored one hides that.
     public boolean hasInitialComment() {
         return classOid == EXTENSION || (classOid == NAMESPACE && objectOid == Schema.PUBLIC_OID);
+    }
+
+    /// Whether the object is part of its database's descriptor. The statement that drops it removes the comment.
+    public boolean isInDatabaseDescriptor() {
+        return classOid == EXTENSION || classOid == SEARCH_CONFIGURATION;
     }
 
     /// Whether the object belongs to the cluster, not to a database.

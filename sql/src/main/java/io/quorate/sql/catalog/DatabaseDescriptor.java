@@ -1,9 +1,11 @@
 package io.quorate.sql.catalog;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A database: a set of schemas that sessions of other databases cannot see. Its owner and its
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param connectionLimit in the whole cluster; -1 for none
 /// @param settings the defaults of new sessions, in the order in which they were set
 /// @param hasInitialPublic whether the schema `public` that it began with, which is not stored, is still there
+/// @param searchConfigurations in order of oid
 public record DatabaseDescriptor(
         long oid,
         String name,
@@ -20,7 +23,8 @@ public record DatabaseDescriptor(
         boolean isTemplate,
         Map<String, String> settings,
         List<Extension> extensions,
-        boolean hasInitialPublic) {
+        boolean hasInitialPublic,
+        List<TextSearchDescriptor> searchConfigurations) {
     /// The database that a cluster begins with, named `quorate` unless it was renamed.
     public static final long FIRST_OID = 5;
 
@@ -46,12 +50,21 @@ public record DatabaseDescriptor(
     public DatabaseDescriptor {
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
         extensions = List.copyOf(extensions);
+        searchConfigurations = List.copyOf(searchConfigurations);
     }
 
     private static DatabaseDescriptor initial(
             long oid, String name, boolean allowsConnections, boolean isTemplate) {
         return new DatabaseDescriptor(
-                oid, name, -1, allowsConnections, isTemplate, Map.of(), List.of(PLPGSQL), true);
+                oid,
+                name,
+                -1,
+                allowsConnections,
+                isTemplate,
+                Map.of(),
+                List.of(PLPGSQL),
+                true,
+                List.of());
     }
 
     public @Nullable Extension extension(String wanted) {
@@ -61,13 +74,54 @@ public record DatabaseDescriptor(
                 .orElse(null);
     }
 
+    public @Nullable TextSearchDescriptor searchConfiguration(long wanted) {
+        for (TextSearchDescriptor each : searchConfigurations) {
+            if (each.oid() == wanted) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /// With a new configuration, or one that replaces that of its oid.
+    public DatabaseDescriptor with(TextSearchDescriptor configuration) {
+        return withSearchConfigurations(
+                Stream.concat(
+                                without(configuration).searchConfigurations.stream(),
+                                Stream.of(configuration))
+                        .sorted(Comparator.comparingLong(TextSearchDescriptor::oid))
+                        .toList());
+    }
+
+    public DatabaseDescriptor without(TextSearchDescriptor configuration) {
+        return withSearchConfigurations(
+                searchConfigurations.stream()
+                        .filter(each -> each.oid() != configuration.oid())
+                        .toList());
+    }
+
+    private DatabaseDescriptor withSearchConfigurations(List<TextSearchDescriptor> changed) {
+        return RecordCopy.of(this)
+                .set(DatabaseDescriptor::searchConfigurations)
+                .to(changed)
+                .build();
+    }
+
     public DatabaseDescriptor withName(String newName) {
         return RecordCopy.of(this).set(DatabaseDescriptor::name).to(newName).build();
     }
 
     public DatabaseDescriptor withOptions(int limit, boolean allows, boolean template) {
         return new DatabaseDescriptor(
-                oid, name, limit, allows, template, settings, extensions, hasInitialPublic);
+                oid,
+                name,
+                limit,
+                allows,
+                template,
+                settings,
+                extensions,
+                hasInitialPublic,
+                searchConfigurations);
     }
 
     public DatabaseDescriptor withSettings(Map<String, String> newSettings) {
@@ -85,6 +139,14 @@ public record DatabaseDescriptor(
     /// A new database with this one as its template: as in PostgreSQL, without its options and settings.
     public DatabaseDescriptor copyAs(long newOid, String newName) {
         return new DatabaseDescriptor(
-                newOid, newName, -1, true, false, Map.of(), extensions, hasInitialPublic);
+                newOid,
+                newName,
+                -1,
+                true,
+                false,
+                Map.of(),
+                extensions,
+                hasInitialPublic,
+                searchConfigurations);
     }
 }

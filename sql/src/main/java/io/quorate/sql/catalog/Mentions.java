@@ -25,7 +25,11 @@ final class Mentions {
 
     /// Bound SQL has each oid in decimal, except in the constants of these types.
     private static final Set<Integer> OBJECT_TYPES =
-            Set.of(SqlType.REGCLASS.oid(), SqlType.REGTYPE.oid(), SqlType.REGNAMESPACE.oid());
+            Set.of(
+                    SqlType.REGCLASS.oid(),
+                    SqlType.REGTYPE.oid(),
+                    SqlType.REGNAMESPACE.oid(),
+                    SqlType.REGCONFIG.oid());
 
     private static final Pattern NUMBER = Pattern.compile("\\d{4,9}");
 

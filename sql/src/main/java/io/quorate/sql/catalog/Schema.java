@@ -226,6 +226,12 @@ public final class Schema {
         return database;
     }
 
+    /// A user's text search configuration.
+    public @Nullable TextSearchDescriptor searchConfiguration(long oid) {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        return database == null ? null : database.searchConfiguration(oid);
+    }
+
     /// Throws FEATURE_NOT_SUPPORTED for a name of three parts that begins with another database.
     public void refuseOtherDatabase(List<String> name) {
         if (name.size() == 3 && !name.getFirst().equals(database().name())) {

@@ -369,8 +369,7 @@ public record SchemaObjects(
     /// Whether a comment's target is among them.
     public boolean has(CommentTarget target) {
         long oid = target.objectOid();
-        if (target.classOid() == CommentTarget.EXTENSION) {
-            // Extensions are part of the database's descriptor; DROP EXTENSION removes the comment.
+        if (target.isInDatabaseDescriptor()) {
             return true;
         }
         if (target.classOid() == CommentTarget.ROUTINE) {

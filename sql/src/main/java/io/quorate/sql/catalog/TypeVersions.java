@@ -12,7 +12,11 @@ public final class TypeVersions {
 
     /// The types that came with [#CLUSTER_VERSION].
     private static final Set<Integer> LATER =
-            Set.of(TextSearchTypes.TSVECTOR.oid(), TextSearchTypes.TSQUERY.oid());
+            Set.of(
+                    TextSearchTypes.TSVECTOR.oid(),
+                    TextSearchTypes.TSQUERY.oid(),
+                    SqlType.REGCONFIG.oid(),
+                    SqlType.REGDICTIONARY.oid());
 
     private TypeVersions() {}
 

@@ -21,6 +21,7 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -72,6 +73,11 @@ final class Comments {
                     new CommentTarget(
                             CommentTarget.EXTENSION,
                             Extensions.require(name.last(), schema).oid(),
+                            0);
+            case TEXT_SEARCH_CONFIGURATION ->
+                    new CommentTarget(
+                            CommentTarget.SEARCH_CONFIGURATION,
+                            new ConfigurationChanges(session).require(name).oid(),
                             0);
             case DATABASE ->
                     new CommentTarget(

@@ -21,11 +21,13 @@ import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.table.SequenceChanges;
+import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
@@ -183,6 +185,19 @@ public final class DdlStatements {
                 createSchema(create, session, adopt);
                 yield "CREATE SCHEMA";
             }
+            case ObjectStatement.CreateSearchConfiguration create -> {
+                new ConfigurationChanges(session).create(create);
+                yield "CREATE TEXT SEARCH CONFIGURATION";
+            }
+            case ObjectStatement.AlterSearchMapping alter -> {
+                new ConfigurationChanges(session).alter(alter);
+                yield "ALTER TEXT SEARCH CONFIGURATION";
+            }
+            case ObjectStatement.AlterObject alter
+                    when alter.kind() == ObjectKind.TEXT_SEARCH_CONFIGURATION -> {
+                alterSearchConfiguration(alter, session);
+                yield "ALTER TEXT SEARCH CONFIGURATION";
+            }
             case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.DATABASE -> {
                 alterDatabase(alter, session);
                 yield "ALTER DATABASE";
@@ -307,6 +322,21 @@ public final class DdlStatements {
             case AlterAction.OwnerTo change ->
                     Ownership.change(databases(session).open(name).oid(), change.owner(), session);
             default -> throw DdlErrors.unsupported("this form of ALTER DATABASE", alter.position());
+        }
+    }
+
+    private static void alterSearchConfiguration(
+            ObjectStatement.AlterObject alter, DdlSession session) {
+        ConfigurationChanges changes = new ConfigurationChanges(session);
+        QualifiedName name = alter.name();
+        switch (alter.action()) {
+            case AlterAction.RenameTo rename -> changes.move(name, null, rename.name().text());
+            case AlterAction.SetSchema set -> changes.move(name, set.schema().text(), name.last());
+            case AlterAction.OwnerTo change ->
+                    Ownership.change(changes.require(name).oid(), change.owner(), session);
+            default ->
+                    throw DdlErrors.unsupported(
+                            "this form of ALTER " + alter.kind().sql(), alter.position());
         }
     }
 

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.database.Extensions;
@@ -32,6 +33,7 @@ import io.quorate.sql.ddl.table.Dependents;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.PartitionChanges;
 import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement.Drop;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -61,6 +63,7 @@ final class Drops {
     private final List<NamespaceDescriptor> namespaces = new ArrayList<>();
     private final Map<Long, TypeDescriptor> types = new LinkedHashMap<>();
     private final Set<DatabaseDescriptor.Extension> extensions = new LinkedHashSet<>();
+    private final Set<TextSearchDescriptor> configurations = new LinkedHashSet<>();
     private final List<ColumnOf> columns = new ArrayList<>();
     private final Dependents dependents;
 
@@ -85,6 +88,7 @@ final class Drops {
                         case SCHEMA -> findNamespace(name.last());
                         case TYPE, DOMAIN -> findType(name);
                         case EXTENSION -> findExtension(name.last());
+                        case TEXT_SEARCH_CONFIGURATION -> findConfiguration(name);
                         // The only rules are those that define views.
                         case RULE -> {
                             if (!statement.ifExists() || name.last().equals("_RETURN")) {
@@ -106,6 +110,7 @@ final class Drops {
                 || !sequences.isEmpty()
                 || !namespaces.isEmpty()
                 || !extensions.isEmpty()
+                || !configurations.isEmpty()
                 || !types.isEmpty()) {
             dropFound();
         }
@@ -117,6 +122,18 @@ final class Drops {
             extensions.add(extension);
         }
         return extension != null;
+    }
+
+    private boolean findConfiguration(QualifiedName name) {
+        TextSearchDescriptor configuration = new ConfigurationChanges(session).find(name);
+        if (configuration != null) {
+            configurations.add(configuration);
+        }
+        return configuration != null;
+    }
+
+    private String described(TextSearchDescriptor configuration) {
+        return new ConfigurationChanges(session).described(configuration);
     }
 
     private boolean findType(QualifiedName name) {
@@ -286,6 +303,11 @@ final class Drops {
                         extension.oid(), () -> dependents.add("extension " + extension.name(), on));
             }
         }
+        for (TextSearchDescriptor each : schema.database().searchConfigurations()) {
+            if (each.namespace() == namespace.oid() && configurations.add(each)) {
+                contents.put(each.oid(), () -> dependents.add(described(each), on));
+            }
+        }
         contents.keySet().forEach(dependents::going);
         for (RoutineDescriptor routine : schema.routines()) {
             if (routine.schema().equals(name)) {
@@ -355,6 +377,7 @@ final class Drops {
         AvailableExtension.typesIn(schema).stream()
                 .filter(type -> extensions.contains(type.extension()))
                 .forEach(type -> addUses(type, schema));
+        configurations.forEach(each -> dependents.addUsers(each.oid(), 0, described(each)));
         dependents.judge(what(), statement.cascade());
         tables.values().forEach(table -> session.refusePending(table, "DROP TABLE"));
         List<TableDescriptor> referring = new ArrayList<>(dependents.tables());
@@ -389,6 +412,7 @@ final class Drops {
             }
         }
         types.values().forEach(changes::remove);
+        configurations.forEach(changes::remove);
         extensions.forEach(extension -> Extensions.remove(extension, changes));
         namespaces.forEach(namespace -> Namespaces.remove(namespace, changes));
     }
@@ -445,6 +469,9 @@ final class Drops {
         }
         if (!extensions.isEmpty()) {
             return "extension " + extensions.iterator().next().name();
+        }
+        if (!configurations.isEmpty()) {
+            return described(configurations.iterator().next());
         }
         if (!types.isEmpty()) {
             TypeDescriptor type = types.values().iterator().next();

@@ -29,6 +29,9 @@ public interface CallContext {
     /// Waits for a CPU slot, before a long computation that cannot pause.
     default void takeCpuSlot() {}
 
+    /// Sends a notice to the client, unless it is the one that the statement sent last. Regions and tasks drop it.
+    default void notice(String sqlState, String message, @Nullable String detail) {}
+
     SessionFormat format();
 
     RandomSource random();

@@ -1,5 +1,7 @@
 package io.quorate.sql.function;
 
+import io.quorate.sql.textsearch.BuiltIns;
+import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 public interface CatalogLookup {
     /// A type by OID, the user's own included.
     @Nullable SqlType typeByOid(int oid);
+
+    /// A text search configuration by OID, the user's own included.
+    default @Nullable Configuration textSearchConfiguration(long oid) {
+        return BuiltIns.configuration(oid);
+    }
 
     /// The schema that new objects go to, the first of the search path that exists.
     @Nullable String currentSchema();

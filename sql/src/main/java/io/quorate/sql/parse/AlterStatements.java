@@ -55,6 +55,7 @@ final class AlterStatements {
                     grammar.routines.alter(position);
             case "trigger" -> grammar.triggers.alter(position);
             case "policy" -> grammar.policies.alter(position);
+            case "text" -> new TextSearchStatements(grammar).alter(position);
             case "node" -> node(position);
             case "system" -> unsupported(position);
             default -> otherObject(position);
@@ -89,8 +90,7 @@ final class AlterStatements {
                 "server",
                 "statistics",
                 "subscription",
-                "tablespace",
-                "text")) {
+                "tablespace")) {
             throw tokens.syntaxError();
         }
         return unsupported(position);

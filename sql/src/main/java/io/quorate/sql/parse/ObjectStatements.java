@@ -42,7 +42,6 @@ final class ObjectStatements {
                     "statistics",
                     "subscription",
                     "tablespace",
-                    "text",
                     "transform",
                     "trusted");
 
@@ -66,6 +65,9 @@ final class ObjectStatements {
         }
         if (tokens.at("policy")) {
             return grammar.policies.create(position);
+        }
+        if (tokens.at("text")) {
+            return new TextSearchStatements(grammar).create(position);
         }
         if (tokens.at("schema")) {
             return createSchema(position);

@@ -31,7 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// statement.
 public final class Dependencies {
     static final Set<Integer> OBJECT_TYPES =
-            Set.of(SqlType.REGCLASS.oid(), SqlType.REGTYPE.oid(), SqlType.REGNAMESPACE.oid());
+            Set.of(
+                    SqlType.REGCLASS.oid(),
+                    SqlType.REGTYPE.oid(),
+                    SqlType.REGNAMESPACE.oid(),
+                    SqlType.REGCONFIG.oid());
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 

@@ -19,7 +19,9 @@ import io.quorate.sql.system.pgcatalog.ObjectIdentities;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
 import io.quorate.sql.system.pgcatalog.PartitionFamily;
 import io.quorate.sql.system.pgcatalog.RoutineText;
+import io.quorate.sql.system.pgcatalog.TextSearchFamily;
 import io.quorate.sql.system.pgcatalog.TriggerFamily;
+import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -48,6 +50,10 @@ record Answers(CatalogNames names, Definitions definitions) {
                     names.routines().operatorName(oid(arguments)) != null ? true : null;
             case "pg_collation_is_visible", "pg_opclass_is_visible", "pg_opfamily_is_visible" ->
                     true;
+            case "pg_ts_config_is_visible" -> isVisible(TextSearchKind.CONFIGURATION, arguments);
+            case "pg_ts_dict_is_visible" -> isVisible(TextSearchKind.DICTIONARY, arguments);
+            case "pg_ts_parser_is_visible" -> isVisible(TextSearchKind.PARSER, arguments);
+            case "pg_ts_template_is_visible" -> isVisible(TextSearchKind.TEMPLATE, arguments);
             case "pg_get_userbyid" -> userName(oid(arguments));
             case "pg_get_expr", "pg_get_expr_ext" ->
                     definitions()
@@ -129,10 +135,6 @@ record Answers(CatalogNames names, Definitions definitions) {
                     "pg_get_function_sqlbody",
                     "pg_get_statisticsobjdef_columns",
                     "pg_conversion_is_visible",
-                    "pg_ts_config_is_visible",
-                    "pg_ts_dict_is_visible",
-                    "pg_ts_parser_is_visible",
-                    "pg_ts_template_is_visible",
                     "pg_statistics_obj_is_visible" ->
                     null;
 
@@ -164,6 +166,10 @@ record Answers(CatalogNames names, Definitions definitions) {
     /// @param catalog the system catalog that lists the object; null for whichever
     private @Nullable String comment(@Nullable String catalog, long oid, int subId) {
         return Descriptions.find(names.schema(), catalog, oid, subId);
+    }
+
+    private @Nullable Boolean isVisible(TextSearchKind kind, @Nullable Object[] arguments) {
+        return TextSearchFamily.isVisible(names, kind, oid(arguments));
     }
 
     private @Nullable Boolean isTableVisible(long oid) {

@@ -26,6 +26,7 @@ import io.quorate.sql.system.pgcatalog.RoleFamily;
 import io.quorate.sql.system.pgcatalog.RoutineFamily;
 import io.quorate.sql.system.pgcatalog.RoutineNames;
 import io.quorate.sql.system.pgcatalog.SequenceFamily;
+import io.quorate.sql.system.pgcatalog.TextSearchFamily;
 import io.quorate.sql.system.pgcatalog.TimeZoneFamily;
 import io.quorate.sql.system.pgcatalog.TriggerFamily;
 import io.quorate.sql.system.pgcatalog.TypeFamily;
@@ -102,6 +103,7 @@ public final class SystemCatalog {
         DependFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);
+        TextSearchFamily.register(contents);
         new StatisticsView(routines).register(contents);
         new ListingFamily(shapes).register(contents);
         new InformationSchema(shapes).register(contents);

@@ -25,6 +25,8 @@ public interface ObjectNames {
                     new QuorateException(
                             ErrorCode.INVALID_SCHEMA_NAME,
                             "schema \"" + name + "\" does not exist");
+            case "regconfig" -> undefined("text search configuration", name);
+            case "regdictionary" -> undefined("text search dictionary", name);
             case "regrole" -> undefined("role", name);
             case "regoper", "regoperator" ->
                     new QuorateException(

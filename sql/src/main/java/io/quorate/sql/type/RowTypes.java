@@ -49,6 +49,26 @@ public final class RowTypes {
                                     new Field("name", SqlType.TEXT),
                                     new Field("identity", SqlType.TEXT))),
                     new Anonymous(
+                            "token_type",
+                            List.of(
+                                    new Field("tokid", SqlType.INT4),
+                                    new Field("alias", SqlType.TEXT),
+                                    new Field("description", SqlType.TEXT))),
+                    new Anonymous(
+                            "token",
+                            List.of(
+                                    new Field("tokid", SqlType.INT4),
+                                    new Field("token", SqlType.TEXT))),
+                    new Anonymous(
+                            "lexized_token",
+                            List.of(
+                                    new Field("alias", SqlType.TEXT),
+                                    new Field("description", SqlType.TEXT),
+                                    new Field("token", SqlType.TEXT),
+                                    new Field("dictionaries", arrayOf(SqlType.REGDICTIONARY)),
+                                    new Field("dictionary", SqlType.REGDICTIONARY),
+                                    new Field("lexemes", SqlType.TEXT_ARRAY))),
+                    new Anonymous(
                             "file",
                             List.of(
                                     new Field("name", SqlType.TEXT),

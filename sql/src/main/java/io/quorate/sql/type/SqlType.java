@@ -147,6 +147,8 @@ public record SqlType(
     public static final SqlType REGOPERATOR = reg(2204, "regoperator", 2209);
     public static final SqlType REGCLASS = reg(2205, "regclass", 2210);
     public static final SqlType REGTYPE = reg(2206, "regtype", 2211);
+    public static final SqlType REGCONFIG = reg(3734, "regconfig", 3735);
+    public static final SqlType REGDICTIONARY = reg(3769, "regdictionary", 3770);
     public static final SqlType REGNAMESPACE = reg(4089, "regnamespace", 4090);
     public static final SqlType REGROLE = reg(4096, "regrole", 4097);
 

@@ -128,6 +128,8 @@ public final class Types {
                         SqlType.JSONPATH,
                         SqlType.REGNAMESPACE,
                         SqlType.REGROLE,
+                        SqlType.REGCONFIG,
+                        SqlType.REGDICTIONARY,
                         SqlType.ANYCOMPATIBLE,
                         SqlType.ANYCOMPATIBLEARRAY,
                         SqlType.ANYCOMPATIBLENONARRAY,

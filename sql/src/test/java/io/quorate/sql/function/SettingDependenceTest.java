@@ -6,6 +6,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.resolve.Calls;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.textsearch.BuiltIns;
+import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.ObjectNames;
@@ -85,7 +87,10 @@ class SettingDependenceTest {
                                     getClass().getClassLoader(),
                                     new Class<?>[] {CallContext.class},
                                     (_, method, arguments) -> {
-                                        impure.add(name);
+                                        // A notice changes no result.
+                                        if (!method.getName().equals("notice")) {
+                                            impure.add(name);
+                                        }
                                         return method.invoke(new TestContext(), arguments);
                                     });
             List<SqlType> types = function.argumentTypes().stream().map(this::concrete).toList();
@@ -148,6 +153,10 @@ class SettingDependenceTest {
     }
 
     private List<Object> samplesOf(SqlType type) {
+        if (type.sameTypeAs(SqlType.REGCONFIG)) {
+            // Another one is read from the catalog, which fails where there is no session.
+            return BuiltIns.CONFIGURATIONS.stream().<Object>map(Configuration::oid).toList();
+        }
         if (type.kind() == TypeKind.RECORD) {
             return List.of(List.of(new TypedDatum(SqlType.TIMESTAMPTZ, 1L)));
         }

@@ -16,7 +16,13 @@ final class TestContext implements CallContext, CatalogLookup {
 
     private SessionFormat format = SessionFormat.DEFAULT.withTransactionMicros(NOW);
 
-    private final Map<String, String> settings = new TreeMap<>(Map.of("search_path", "public"));
+    private final Map<String, String> settings =
+            new TreeMap<>(
+                    Map.of(
+                            "search_path",
+                            "public",
+                            "default_text_search_config",
+                            "pg_catalog.english"));
 
     @Override
     public long transactionMicros() {

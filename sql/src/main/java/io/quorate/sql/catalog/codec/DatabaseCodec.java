@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
+import io.quorate.sql.catalog.TextSearchDescriptor;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,10 @@ public final class DatabaseCodec {
                     to.putVarLong(extension.namespace());
                 });
         out.putBoolean(database.hasInitialPublic());
+        if (!database.searchConfigurations().isEmpty()) {
+            DescriptorCodec.writeList(
+                    database.searchConfigurations(), out, DatabaseCodec::writeConfiguration);
+        }
         return out.toSlice();
     }
 
@@ -71,7 +76,39 @@ public final class DatabaseCodec {
                         each ->
                                 new Extension(
                                         each.getVarLong(), each.getString(), each.getVarLong())),
-                in.getBoolean());
+                in.getBoolean(),
+                in.remaining() == 0
+                        ? List.of()
+                        : DescriptorCodec.readList(in, DatabaseCodec::readConfiguration));
+    }
+
+    private static void writeConfiguration(TextSearchDescriptor configuration, ByteWriter out) {
+        out.putVarLong(configuration.oid());
+        out.putString(configuration.name());
+        out.putVarLong(configuration.namespace());
+        out.putVarLong(configuration.owner());
+        DescriptorCodec.writeList(
+                configuration.mappings(),
+                out,
+                (mapping, to) -> {
+                    to.putByte(mapping.tokenType());
+                    DescriptorCodec.writeList(
+                            mapping.dictionaries(), to, (oid, into) -> into.putVarLong(oid));
+                });
+    }
+
+    private static TextSearchDescriptor readConfiguration(ByteReader in) {
+        return new TextSearchDescriptor(
+                in.getVarLong(),
+                in.getString(),
+                in.getVarLong(),
+                in.getVarLong(),
+                DescriptorCodec.readList(
+                        in,
+                        each ->
+                                new TextSearchDescriptor.Mapping(
+                                        each.getByte(),
+                                        DescriptorCodec.readList(each, ByteReader::getVarLong))));
     }
 
     private static Map<String, String> readSettings(ByteReader in) {

@@ -21,6 +21,7 @@ import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.stored.BoundIds;
+import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
@@ -37,16 +38,20 @@ final class TemplateCopy {
     TemplateCopy(Schema template, ClusterMeta meta) {
         this.template = template;
         objects = template.catalog().objects(template.databaseOid());
-        objects.tables().values().forEach(TemplateCopy::refuseStoredIds);
+        objects.tables().values().forEach(this::refuseStoredIds);
         List<Record> roots = new ArrayList<>(template.database().extensions());
         roots.add(objects);
+        roots.addAll(template.database().searchConfigurations());
         numbers = new Renumbering(roots, meta::allocateIds);
     }
 
     /// Such values would name the objects of the template.
-    private static void refuseStoredIds(TableDescriptor table) {
+    private void refuseStoredIds(TableDescriptor table) {
         for (ColumnDescriptor column : table.columns()) {
-            if (BoundIds.holdsIds(column.type())) {
+            boolean namesBuiltIns =
+                    column.type().sameTypeAs(SqlType.REGCONFIG)
+                            && template.database().searchConfigurations().isEmpty();
+            if (BoundIds.holdsIds(column.type()) && !namesBuiltIns) {
                 throw new QuorateException(
                                 ErrorCode.FEATURE_NOT_SUPPORTED,
                                 "cannot copy a database that has a column of type "

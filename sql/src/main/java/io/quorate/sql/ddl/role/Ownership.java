@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -38,7 +39,14 @@ import java.util.stream.Collectors;
 public final class Ownership {
     /// The order of DROP OWNED: what may depend on others comes first.
     private static final List<String> DROP_ORDER =
-            List.of("view", "materialized view", "table", "sequence", "type", "schema");
+            List.of(
+                    "view",
+                    "materialized view",
+                    "table",
+                    "sequence",
+                    "type",
+                    TextSearchDescriptor.NOUN,
+                    "schema");
 
     private Ownership() {}
 
@@ -110,6 +118,11 @@ public final class Ownership {
     /// The new owner takes the old one's place in the grants. A table's sequences go with it.
     private static void move(long object, long to, SchemaTransaction changes) {
         Schema schema = changes.known();
+        TextSearchDescriptor configuration = schema.searchConfiguration(object);
+        if (configuration != null) {
+            changes.put(configuration.withOwner(to));
+            return;
+        }
         for (SequenceDescriptor sequence : schema.sequencesOf(object)) {
             if (!Schema.isTemporary(sequence.schema())) {
                 move(sequence.oid(), to, changes);
@@ -173,7 +186,7 @@ public final class Ownership {
     }
 
     private static List<Securable> ownedBy(RoleDescriptor role, Schema schema) {
-        return Securable.all(schema).stream()
+        return Securable.owned(schema).stream()
                 .filter(object -> Acls.owner(schema, object.oid()) == role.oid())
                 .toList();
     }
@@ -289,7 +302,7 @@ public final class Ownership {
     private static List<String> dependentsIn(
             Schema schema, long role, boolean withDatabases, DdlSession session) {
         Map<Long, String> lines = new TreeMap<>();
-        for (Securable object : Securable.all(schema)) {
+        for (Securable object : Securable.owned(schema)) {
             if (object.kind() == Kind.DATABASE && !withDatabases) {
                 continue;
             }

@@ -200,10 +200,13 @@ final class CatalogDiff {
     }
 
     private Traits database(long oid, DatabaseDescriptor database) {
-        Traits traits = new Traits("");
+        // A change of a configuration excludes all DDL in the database, which could start to use
+        // it.
+        Traits traits = new Traits(database.searchConfigurations().toString());
         traits.oids().add(oid);
         traits.names().add("database name " + database.name());
         database.extensions().forEach(each -> depend(traits, each.namespace()));
+        database.searchConfigurations().forEach(each -> depend(traits, each.owner()));
         return traits;
     }
 

@@ -23,6 +23,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeVersions;
 import io.quorate.sql.catalog.ViewDescriptor;
@@ -627,6 +628,18 @@ public final class SchemaTransaction {
                 isOfDatabase ? Catalog.SHARED : temporary.database(),
                 out -> out.put(rights),
                 objects -> objects.with(rights));
+    }
+
+    public void put(TextSearchDescriptor configuration) {
+        TextSearchDescriptor.requireClusterVersion(manager.env().clusterVersion());
+        put(known().database().with(configuration));
+    }
+
+    public void remove(TextSearchDescriptor configuration) {
+        comment(
+                new CommentTarget(CommentTarget.SEARCH_CONFIGURATION, configuration.oid(), 0),
+                null);
+        put(known().database().without(configuration));
     }
 
     public void put(DatabaseDescriptor database) {

@@ -102,7 +102,7 @@ public final class TemporaryObjects {
 
     boolean has(CommentTarget target) {
         return target.classOid() != CommentTarget.NAMESPACE
-                && target.classOid() != CommentTarget.EXTENSION
+                && !target.isInDatabaseDescriptor()
                 && current.objects().has(target);
     }
 

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.BuiltInTrigger;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
@@ -49,7 +50,9 @@ public final class TriggerChanges {
         TriggerDescriptor.Constraint constraint = constraintOf(create);
         TriggerRules.requireConsistent(create);
         TableDescriptor found = Check.present(TriggerStore.tableOf(relation), "it is suited");
-        RoutineDescriptor function = functionOf(create.function(), found);
+        BuiltInTrigger builtIn = BuiltInTrigger.named(create.function().parts());
+        long function =
+                builtIn != null ? builtIn.oid() : functionOf(create.function(), found).oid();
         if (create.isForEachRow() && found.isPartitioned()) {
             Hierarchy.withPartitions(found, changes.known())
                     .forEach(
@@ -75,7 +78,7 @@ public final class TriggerChanges {
                 new TriggerDescriptor(
                         old == null ? changes.newId() : old.oid(),
                         name,
-                        function.oid(),
+                        function,
                         TriggerRules.timingOf(create),
                         create.isForEachRow(),
                         TriggerRules.eventsOf(create),

@@ -14,17 +14,22 @@ import org.jspecify.annotations.Nullable;
 /// What functions find at a region, where there is no session: one that asks for it makes the region give
 /// up.
 public final class PureContext implements CallContext {
-    public static final PureContext INSTANCE = new PureContext(null);
+    public static final PureContext INSTANCE = new PureContext(null, true);
+
+    /// For constants. A call that has a notice to send is left to the run, which has a client.
+    public static final PureContext FOLDING = new PureContext(null, false);
 
     private final @Nullable SessionFormat format;
+    private final boolean dropsNotices;
 
-    private PureContext(@Nullable SessionFormat format) {
+    private PureContext(@Nullable SessionFormat format, boolean dropsNotices) {
+        this.dropsNotices = dropsNotices;
         this.format = format;
     }
 
     /// One that knows a session's formats and the time of its transaction, and nothing else.
     public static PureContext at(SessionFormat format) {
-        return new PureContext(format);
+        return new PureContext(format, true);
     }
 
     private static QuorateException noSession() {
@@ -35,6 +40,13 @@ public final class PureContext implements CallContext {
     @Override
     public long transactionMicros() {
         return format().transactionMicros();
+    }
+
+    @Override
+    public void notice(String sqlState, String message, @Nullable String detail) {
+        if (!dropsNotices) {
+            throw noSession();
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.BuiltInTrigger;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
@@ -57,7 +58,9 @@ final class RowTriggers {
             PlanNode.ChangedTable changed, IntUnaryOperator slots, BitSet assigned) {
         TableDescriptor table = changed.rows().table();
         if (assigned.isEmpty()
-                || table.triggers().stream().allMatch(each -> each.columnIds().isEmpty())) {
+                || table.triggers().stream()
+                        .allMatch(each ->
+                                each.columnIds().isEmpty() && BuiltInTrigger.of(each) == null)) {
             return Set.of();
         }
         Set<Integer> ids = new HashSet<>();
@@ -112,7 +115,15 @@ final class RowTriggers {
                 continue;
             }
             TriggerCall call =
-                    new TriggerCall(table, trigger, event, recordOf(oldRow), recordOf(row));
+                    new TriggerCall(
+                            table,
+                            trigger,
+                            event,
+                            recordOf(oldRow),
+                            recordOf(row),
+                            null,
+                            null,
+                            updated);
             if (host.holds(call)) {
                 if (!(host.fire(call) instanceof List<?> result)) {
                     return null;

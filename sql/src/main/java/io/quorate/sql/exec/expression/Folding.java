@@ -35,7 +35,7 @@ public final class Folding {
 
     /// The value of an immutable expression over constants, or null where computing it fails.
     public static @Nullable Constant tryCompute(Expr expr) {
-        return tryCompute(expr, PureContext.INSTANCE);
+        return tryCompute(expr, PureContext.FOLDING);
     }
 
     /// The same for an expression that needs no more of a session than its formats and the time of its transaction.

@@ -47,6 +47,7 @@ import io.quorate.sql.function.text.CitextFunctions;
 import io.quorate.sql.function.text.FormatFunctions;
 import io.quorate.sql.function.text.TextFunctions;
 import io.quorate.sql.function.text.TextShapes;
+import io.quorate.sql.function.textanalysis.AnalysisFunctions;
 import io.quorate.sql.function.textsearch.LexemeStatistics;
 import io.quorate.sql.function.textsearch.Ranking;
 import io.quorate.sql.function.textsearch.Rewriting;
@@ -98,6 +99,7 @@ final class Builtins {
         JsonMaking.register(registry);
         JsonFields.register(registry);
         JsonPathFunctions.register(registry);
+        AnalysisFunctions.register(registry);
         SystemFunctions.register(registry);
         UuidFunctions.register(registry);
         CryptoFunctions.register(registry);

@@ -43,6 +43,7 @@ final class Tables {
         rows.addAll(rows("enum-functions.tsv"));
         rows.addAll(rows("range-functions.tsv"));
         rows.addAll(rows("tsvector-functions.tsv"));
+        rows.addAll(rows("text-analysis-functions.tsv"));
         rows.addAll(rows("network-functions.tsv"));
         rows.addAll(rows("extension-functions.tsv"));
         rows.addAll(rows("information-functions.tsv"));
@@ -128,6 +129,7 @@ final class Tables {
         rows.addAll(rows("enum-operators.tsv"));
         rows.addAll(rows("range-operators.tsv"));
         rows.addAll(rows("tsvector-operators.tsv"));
+        rows.addAll(rows("text-analysis-operators.tsv"));
         rows.addAll(rows("network-operators.tsv"));
         rows.addAll(rows("extension-operators.tsv"));
         Map<String, String[]> byOid = new HashMap<>();

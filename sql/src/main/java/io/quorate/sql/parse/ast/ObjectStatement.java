@@ -259,6 +259,36 @@ public sealed interface ObjectStatement extends Statement {
         }
     }
 
+    /// @param source the configuration to copy, or else the parser
+    record CreateSearchConfiguration(
+            QualifiedName name, boolean isCopy, QualifiedName source, int position)
+            implements ObjectStatement {}
+
+    /// `ALTER TEXT SEARCH CONFIGURATION … MAPPING`.
+    ///
+    /// @param tokenTypes empty for a REPLACE in all of them
+    /// @param dictionaries for REPLACE the old one and the new one
+    record AlterSearchMapping(
+            QualifiedName name,
+            MappingChange change,
+            List<Name> tokenTypes,
+            List<QualifiedName> dictionaries,
+            int position)
+            implements ObjectStatement {
+        public AlterSearchMapping {
+            tokenTypes = List.copyOf(tokenTypes);
+            dictionaries = List.copyOf(dictionaries);
+        }
+    }
+
+    enum MappingChange {
+        ADD,
+        ALTER,
+        REPLACE,
+        DROP,
+        DROP_IF_EXISTS
+    }
+
     record OnRoutines(RoutineCommand command, int position) implements ObjectStatement {}
 
     /// `CREATE EXTENSION [IF NOT EXISTS] name …`.

@@ -2,6 +2,8 @@ package io.quorate.sql.session.runner;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
+import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.BuiltInTrigger;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -17,9 +19,12 @@ import io.quorate.sql.nested.RowStore;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.session.locking.AdvisoryLocks;
+import io.quorate.sql.session.routine.TsVectorTrigger;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.textsearch.Configuration;
+import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction;
@@ -117,6 +122,10 @@ record StatementCalls(
 
     @Override
     public @Nullable Object fire(TriggerCall call) {
+        BuiltInTrigger builtIn = BuiltInTrigger.of(call.trigger());
+        if (builtIn != null) {
+            return new TsVectorTrigger(call, this).fire(builtIn);
+        }
         requireSettingsOf(call.trigger().functionOid());
         return functions.triggers().fire(call, schema, this);
     }
@@ -160,6 +169,14 @@ record StatementCalls(
     }
 
     @Override
+    public void notice(String sqlState, String message, @Nullable String detail) {
+        Notice notice = new Notice("NOTICE", sqlState, message, detail, null);
+        if (context.noteNotice(notice)) {
+            session().notice(notice);
+        }
+    }
+
+    @Override
     public void takeCpuSlot() {
         functions.env().tasks().letOthersRun();
         Cancellation.check();
@@ -172,7 +189,7 @@ record StatementCalls(
 
     @Override
     public @Nullable String setting(String name) {
-        if (!Settings.isCustom(name)) {
+        if (!Settings.isCustom(name) && !name.equals(Configuration.DEFAULT_SETTING)) {
             requireGateway();
         }
         return session().settings().get(name);
@@ -275,6 +292,11 @@ record StatementCalls(
         return made == null
                 ? schema.typeByOid(oid)
                 : SqlType.enumOf(oid, made.name(), (int) made.arrayOid());
+    }
+
+    @Override
+    public @Nullable Configuration textSearchConfiguration(long oid) {
+        return new TextSearchCatalog(schema).configuration(oid);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.sql.session.runner;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
@@ -39,6 +40,7 @@ public final class StatementContext implements AutoCloseable {
 
     private boolean hidesNestedWrites;
     private boolean firesTriggers = true;
+    private @Nullable Notice lastNotice;
 
     StatementContext(
             SessionFunctions functions,
@@ -55,6 +57,13 @@ public final class StatementContext implements AutoCloseable {
 
     public Schema schema() {
         return schema;
+    }
+
+    /// False if a function of the statement has just sent the same, as it may for each row.
+    boolean noteNotice(Notice notice) {
+        boolean isNew = !notice.equals(lastNotice);
+        lastNotice = notice;
+        return isNew;
     }
 
     public Transaction transaction() {

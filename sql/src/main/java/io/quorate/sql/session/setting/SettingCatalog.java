@@ -9,6 +9,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.session.setting.ValueRule.Input;
 import io.quorate.sql.trigram.Similarity;
+import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.type.datetime.Zones;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,6 +72,7 @@ final class SettingCatalog {
                 "DateStyle",
                 "ISO, MDY",
                 input -> DateStyles.accept(input.value(), input.current()));
+        applied(Configuration.DEFAULT_SETTING, "pg_catalog.english", TEXT);
         // What DEFERRABLE asks for always holds: a read-only transaction cannot fail to serialize.
         applied("default_transaction_deferrable", "off", bool());
         applied("default_transaction_isolation", "read committed", SettingCatalog::isolation);

@@ -7,6 +7,7 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
+import io.quorate.sql.textsearch.Configuration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,7 @@ public final class Settings {
 
     private long version;
     private BooleanSupplier isSuperuser = () -> false;
+    private UnaryOperator<String> qualifyConfiguration = name -> name;
 
     private final Reservation memory;
 
@@ -122,6 +125,12 @@ public final class Settings {
 
     void askForSuperuser(BooleanSupplier answer) {
         isSuperuser = answer;
+    }
+
+    /// Makes SET check the name of a text search configuration, and qualify it. A default or a start-up value is looked
+    /// up only when it is used: a dump sets it before it creates the configuration.
+    public void qualifyConfigurationsWith(UnaryOperator<String> qualify) {
+        qualifyConfiguration = qualify;
     }
 
     /// Throws unless the current role may choose this value. Stored defaults need no check, since a role that may has stored them.
@@ -208,6 +217,9 @@ public final class Settings {
             authorize(name, value);
         }
         String accepted = value == null ? resetValue(key) : accept(definition, value);
+        if (value != null && key.equals(Configuration.DEFAULT_SETTING)) {
+            accepted = qualifyConfiguration.apply(accepted);
+        }
         if (phase == Phase.AFTER_FIRST_QUERY && !accepted.equals(values.get(key))) {
             checkLateChange(key, accepted);
         }

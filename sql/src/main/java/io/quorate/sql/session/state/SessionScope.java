@@ -12,11 +12,16 @@ import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.session.locking.NestedTableLog;
 import io.quorate.sql.session.setting.DerivedSettings;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.textsearch.Configuration;
+import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
+import io.quorate.sql.textsearch.catalog.TextSearchKind;
+import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -46,6 +51,7 @@ public final class SessionScope {
         this.transactions = transactions;
         roles = new SessionRoles(settings, transactions::newestSchema, login.role());
         derived = new DerivedSettings(settings, names, roles);
+        settings.qualifyConfigurationsWith(name -> qualifiedConfiguration(name, names));
     }
 
     public SessionLogin login() {
@@ -156,6 +162,23 @@ public final class SessionScope {
         if (!transactions.isInBlock()) {
             warn("25P01", command + " can only be used in transaction blocks");
         }
+    }
+
+    private String qualifiedConfiguration(
+            String name, BiFunction<Schema, List<String>, ObjectNames> names) {
+        Schema schema = transactions.newestSchema();
+        Long oid = names.apply(schema, derived.searchPath(schema)).oidOf(SqlType.REGCONFIG, name);
+        TextSearchObject found =
+                oid == null
+                        ? null
+                        : new TextSearchCatalog(schema).byOid(TextSearchKind.CONFIGURATION, oid);
+        if (found == null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "invalid value for parameter \"%s\": \"%s\""
+                            .formatted(Configuration.DEFAULT_SETTING, name));
+        }
+        return Identifiers.quote(List.of(found.schema(), found.name()));
     }
 
     private static @Nullable String namespaceOf(QualifiedName name) {

@@ -13,6 +13,7 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.ObjectIndex.Named;
 import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -49,6 +50,8 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
             case "regoper" -> routines.operatorName(oid);
             case "regnamespace" -> schemaName(oid);
             case "regtype" -> typeName(oid);
+            case "regconfig" -> TextSearchFamily.nameOf(this, TextSearchKind.CONFIGURATION, oid);
+            case "regdictionary" -> TextSearchFamily.nameOf(this, TextSearchKind.DICTIONARY, oid);
             case "regrole" -> {
                 String role = roleName(oid);
                 yield role == null ? null : Identifiers.quote(role);
@@ -77,6 +80,8 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
             case "regnamespace" -> Oids.schemas(schema()).get(parts(name).getLast());
             case "regrole" -> roleOid(parts(name).getLast());
             case "regtype" -> typeOid(name);
+            case "regconfig" -> TextSearchFamily.oidOf(this, TextSearchKind.CONFIGURATION, name);
+            case "regdictionary" -> TextSearchFamily.oidOf(this, TextSearchKind.DICTIONARY, name);
             default -> ObjectNames.NONE.oidOf(regType, name);
         };
     }

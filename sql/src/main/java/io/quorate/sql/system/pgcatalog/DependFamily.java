@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.schema.StoredExpressions;
@@ -97,6 +98,7 @@ public final class DependFamily {
                     new Address(CommentTarget.EXTENSION, provided.extension().oid(), 0),
                     MEMBER);
         }
+        schema.database().searchConfigurations().forEach(this::ofSearchConfiguration);
         schema.types().forEach(this::ofType);
         ListedTable.all(schema).forEach(this::ofTable);
         schema.sequences().forEach(this::ofSequence);
@@ -112,6 +114,11 @@ public final class DependFamily {
                     .set("refobjsubid", edge.to().column())
                     .set("deptype", edge.type());
         }
+    }
+
+    private void ofSearchConfiguration(TextSearchDescriptor configuration) {
+        Address self = new Address(CommentTarget.SEARCH_CONFIGURATION, configuration.oid(), 0);
+        inSchema(self, configuration.schemaIn(schema));
     }
 
     private void ofType(TypeDescriptor type) {
@@ -307,6 +314,8 @@ public final class DependFamily {
             } else if (schema.database().extensions().stream()
                     .anyMatch(each -> each.oid() == oid)) {
                 add(from, new Address(CommentTarget.EXTENSION, oid, 0), NORMAL);
+            } else if (schema.searchConfiguration(oid) != null) {
+                add(from, new Address(CommentTarget.SEARCH_CONFIGURATION, oid, 0), NORMAL);
             } else if (schema.routine(oid) != null) {
                 add(from, new Address(CommentTarget.ROUTINE, oid, 0), NORMAL);
             } else if (namespaces.containsValue(oid)) {

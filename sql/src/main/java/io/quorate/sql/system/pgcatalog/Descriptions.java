@@ -4,6 +4,9 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
+import io.quorate.sql.textsearch.catalog.TextSearchKind;
+import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,17 @@ public final class Descriptions {
     /// @param catalog the system catalog that lists the object; null for whichever
     public static @Nullable String find(
             Schema schema, @Nullable String catalog, long oid, int column) {
+        for (TextSearchKind kind : TextSearchKind.values()) {
+            TextSearchObject object =
+                    kind.catalog().equals(catalog)
+                            ? new TextSearchCatalog(schema).byOid(kind, oid)
+                            : null;
+            if (object != null) {
+                return object.description().isEmpty()
+                        ? schema.comments().get(new CommentTarget(kind.catalogOid(), oid, 0))
+                        : object.description();
+            }
+        }
         for (Map.Entry<String, Long> each : CATALOGS.entrySet()) {
             if (catalog == null || catalog.equals(each.getKey())) {
                 CommentTarget target = new CommentTarget(each.getValue(), oid, column);

@@ -19,6 +19,9 @@ import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
+import io.quorate.sql.textsearch.catalog.TextSearchKind;
+import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
@@ -96,16 +99,31 @@ public final class ObjectIdentities {
                     case (int) CommentTarget.DATABASE -> database(schema.catalog().database(oid));
                     case (int) CommentTarget.ROLE ->
                             Identity.unqualified("role", names.roleName(oid));
-                    default ->
-                            throw new QuorateException(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "objects of class " + catalog + " cannot be identified");
+                    default -> ofTextSearch(catalog, oid);
                 };
         return List.of(
                 new TypedDatum(SqlType.TEXT, found.type()),
                 new TypedDatum(SqlType.TEXT, quoted(found.schema())),
                 new TypedDatum(SqlType.TEXT, quoted(found.name())),
                 new TypedDatum(SqlType.TEXT, found.text()));
+    }
+
+    private Identity ofTextSearch(long catalog, long oid) {
+        for (TextSearchKind kind : TextSearchKind.values()) {
+            if (kind.catalogOid() == catalog) {
+                TextSearchObject found = new TextSearchCatalog(schema).byOid(kind, oid);
+                return found == null
+                        ? Identity.missing(kind.noun())
+                        : new Identity(
+                                kind.noun(),
+                                found.schema(),
+                                found.name(),
+                                qualified(found.schema(), found.name()));
+            }
+        }
+        throw new QuorateException(
+                ErrorCode.FEATURE_NOT_SUPPORTED,
+                "objects of class " + catalog + " cannot be identified");
     }
 
     private static Identity rule(@Nullable Relation view) {

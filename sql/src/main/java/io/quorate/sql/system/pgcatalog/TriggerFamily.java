@@ -3,6 +3,7 @@ package io.quorate.sql.system.pgcatalog;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.BuiltInTrigger;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
@@ -245,9 +246,10 @@ public final class TriggerFamily {
     private static String action(Definitions definitions, TriggerDescriptor trigger) {
         Schema schema = definitions.names().schema();
         RoutineDescriptor function = schema.routine(trigger.functionOid());
+        BuiltInTrigger builtIn = BuiltInTrigger.of(trigger);
         String signature =
                 function == null
-                        ? "???()"
+                        ? (builtIn == null ? "???" : builtIn.sqlName()) + "()"
                         : RoutineTypes.signature(
                                 function, schema, definitions.names().searchPath());
         return trigger.arguments().stream()

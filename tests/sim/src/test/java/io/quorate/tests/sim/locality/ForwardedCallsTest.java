@@ -202,6 +202,21 @@ class ForwardedCallsTest {
     }
 
     @Test
+    void theDelegateUsesTheSessionsTextSearchConfiguration() {
+        shop.runElsewhere("CREATE TEXT SEARCH CONFIGURATION prose (COPY = german)");
+        String function = define("RETURN to_tsvector('Katzen')", "");
+        warm(function, 1);
+        assertThat(shop.ask(call(function, 1))).containsExactly("'katzen':1");
+
+        shop.ask("SET default_text_search_config = prose");
+        warm(function, 1);
+        long returned = shop.counter("quorate_sql_forward_returned_total");
+
+        assertThat(shop.ask(call(function, 1))).containsExactly("'katz':1");
+        assertThat(shop.counter("quorate_sql_forward_returned_total")).isEqualTo(returned);
+    }
+
+    @Test
     void aSerializableCommitValidatesWhatTheCallRead() {
         String function = define("RETURN (SELECT sum(n) FROM side)", "");
         warm(function, 1);

@@ -1,0 +1,62 @@
+package io.quorate.sql.catalog;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import java.util.List;
+
+/// A user's text search configuration. Like an extension, it is part of its database's descriptor.
+///
+/// @param namespace the oid of its schema
+/// @param mappings in the order of their token types
+public record TextSearchDescriptor(
+        long oid, String name, long namespace, long owner, List<Mapping> mappings) {
+    public static final String NOUN = "text search configuration";
+
+    private static final int CLUSTER_VERSION = 3;
+
+    /// @param tokenType the parser's id
+    /// @param dictionaries their oids, which are the same in every database; at least one
+    public record Mapping(int tokenType, List<Long> dictionaries) {
+        public Mapping {
+            dictionaries = List.copyOf(dictionaries);
+        }
+    }
+
+    public TextSearchDescriptor {
+        mappings = List.copyOf(mappings);
+    }
+
+    /// Throws 0A000 if some node may not know such descriptors.
+    public static void requireClusterVersion(int active) {
+        if (active < CLUSTER_VERSION) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "a " + NOUN + " needs cluster version " + CLUSTER_VERSION)
+                    .withHint("Upgrade all nodes first.");
+        }
+    }
+
+    public String schemaIn(Schema schema) {
+        return schema.namespaces().stream()
+                .filter(each -> each.oid() == namespace)
+                .findAny()
+                .orElseThrow()
+                .name();
+    }
+
+    public boolean uses(long dictionary) {
+        return mappings.stream().anyMatch(each -> each.dictionaries().contains(dictionary));
+    }
+
+    public TextSearchDescriptor withName(long newNamespace, String newName) {
+        return new TextSearchDescriptor(oid, newName, newNamespace, owner, mappings);
+    }
+
+    public TextSearchDescriptor withOwner(long newOwner) {
+        return new TextSearchDescriptor(oid, name, namespace, newOwner, mappings);
+    }
+
+    public TextSearchDescriptor withMappings(List<Mapping> newMappings) {
+        return new TextSearchDescriptor(oid, name, namespace, owner, newMappings);
+    }
+}

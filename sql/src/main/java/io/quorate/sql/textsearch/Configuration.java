@@ -1,0 +1,38 @@
+package io.quorate.sql.textsearch;
+
+import io.quorate.sql.textsearch.token.TokenType;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Says which dictionaries normalize each type of token.
+///
+/// @param mappings in the order of the types; a type without dictionaries is absent
+public record Configuration(long oid, String name, Map<TokenType, List<Dictionary>> mappings) {
+    /// The setting that names the configuration of functions that are given none.
+    public static final String DEFAULT_SETTING = "default_text_search_config";
+
+    public Configuration {
+        Map<TokenType, List<Dictionary>> ordered = new EnumMap<>(TokenType.class);
+        ordered.putAll(mappings);
+        mappings = Collections.unmodifiableMap(ordered);
+    }
+
+    public List<Dictionary> dictionaries(TokenType type) {
+        return mappings.getOrDefault(type, List.of());
+    }
+
+    /// The lexeme of a token. It is empty for a stop word, which takes a position, and null for a token that takes none.
+    public @Nullable String lexize(TokenType type, String token) {
+        String word = token;
+        for (Dictionary dictionary : dictionaries(type)) {
+            word = dictionary.lexize(word);
+            if (!dictionary.isFilter()) {
+                return word;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorate.sql.textsearch;
+
+import io.quorate.sql.textsearch.token.Characters;
+
+/// Normalizes a token to a lexeme.
+public sealed interface Dictionary {
+    long oid();
+
+    String name();
+
+    /// The lexeme, or the empty string for a stop word.
+    String lexize(String token);
+
+    /// Whether it only rewrites the token for the next dictionary.
+    default boolean isFilter() {
+        return false;
+    }
+
+    /// Only folds the case.
+    record Simple() implements Dictionary {
+        @Override
+        public long oid() {
+            return 3765;
+        }
+
+        @Override
+        public String name() {
+            return "simple";
+        }
+
+        @Override
+        public String lexize(String token) {
+            return Characters.toLowerCase(token);
+        }
+    }
+
+    /// Folds the case, drops stop words and stems the rest.
+    record Snowball(Language language) implements Dictionary {
+        private static final long FIRST_OID = 13_151;
+
+        /// Longer tokens are no words, and some stemmers would take quadratic time.
+        private static final int STEMMED_BYTES_MAX = 1000;
+
+        /// The language's configuration has the next oid.
+        @Override
+        @SuppressWarnings("EnumOrdinal") // The order is fixed by PostgreSQL's oids.
+        public long oid() {
+            return FIRST_OID + 2L * language.ordinal();
+        }
+
+        @Override
+        public String name() {
+            return language.sqlName() + "_stem";
+        }
+
+        @Override
+        public String lexize(String token) {
+            String word = Characters.toLowerCase(token);
+            if (Characters.byteLength(token) > STEMMED_BYTES_MAX) {
+                return word;
+            }
+            return StopWords.of(language).contains(word) ? "" : language.stem(word);
+        }
+
+        public boolean hasStopWords() {
+            return !StopWords.of(language).isEmpty();
+        }
+    }
+}
