@@ -218,7 +218,7 @@ CREATE VIEW similar_label AS SELECT sales.unaccent(l.name) AS plain, sales.akeys
 WHERE l.name OPERATOR(sales.%) 'crèmes';
 
 CREATE TEXT SEARCH CONFIGURATION "Odd Name".prose (COPY = french);
-ALTER TEXT SEARCH CONFIGURATION "Odd Name".prose ALTER MAPPING FOR word WITH german_stem, simple;
+ALTER TEXT SEARCH CONFIGURATION "Odd Name".prose ALTER MAPPING FOR word WITH sales.unaccent, german_stem;
 COMMENT ON TEXT SEARCH CONFIGURATION "Odd Name".prose IS 'Two languages';
 CREATE TABLE analyzed (body text, words tsvector, own tsvector GENERATED ALWAYS AS (to_tsvector('"Odd Name".prose', body)) STORED);
 CREATE TRIGGER analyzed_words BEFORE INSERT OR UPDATE ON analyzed

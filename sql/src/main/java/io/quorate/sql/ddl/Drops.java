@@ -37,6 +37,8 @@ import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement.Drop;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.textsearch.Dictionary;
+import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -130,6 +132,16 @@ final class Drops {
             configurations.add(configuration);
         }
         return configuration != null;
+    }
+
+    private void addUsersOfUnaccent(Schema schema) {
+        if (extensions.contains(new TextSearchCatalog(schema).unaccent())) {
+            for (TextSearchDescriptor each : schema.database().searchConfigurations()) {
+                if (each.uses(Dictionary.Unaccenting.OID) && configurations.add(each)) {
+                    dependents.add(described(each), "text search dictionary unaccent");
+                }
+            }
+        }
     }
 
     private String described(TextSearchDescriptor configuration) {
@@ -377,6 +389,7 @@ final class Drops {
         AvailableExtension.typesIn(schema).stream()
                 .filter(type -> extensions.contains(type.extension()))
                 .forEach(type -> addUses(type, schema));
+        addUsersOfUnaccent(schema);
         configurations.forEach(each -> dependents.addUsers(each.oid(), 0, described(each)));
         dependents.judge(what(), statement.cascade());
         tables.values().forEach(table -> session.refusePending(table, "DROP TABLE"));
@@ -470,7 +483,7 @@ final class Drops {
         if (!extensions.isEmpty()) {
             return "extension " + extensions.iterator().next().name();
         }
-        if (!configurations.isEmpty()) {
+        if (statement.kind() == ObjectKind.TEXT_SEARCH_CONFIGURATION) {
             return described(configurations.iterator().next());
         }
         if (!types.isEmpty()) {

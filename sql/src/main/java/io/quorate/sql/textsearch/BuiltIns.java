@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The parser, dictionaries and configurations in `pg_catalog`.
@@ -31,7 +32,7 @@ public final class BuiltIns {
                                     each -> "pg_catalog." + each.name(), each -> each));
 
     private static final Map<Long, Dictionary> DICTIONARIES_BY_OID =
-            DICTIONARIES.stream()
+            Stream.concat(DICTIONARIES.stream(), Stream.of(new Dictionary.Unaccenting()))
                     .collect(Collectors.toUnmodifiableMap(Dictionary::oid, each -> each));
 
     private BuiltIns() {}
@@ -45,6 +46,7 @@ public final class BuiltIns {
         return BY_NAME.get(name);
     }
 
+    /// That of the extension `unaccent` too.
     public static @Nullable Dictionary dictionary(long oid) {
         return DICTIONARIES_BY_OID.get(oid);
     }

@@ -1,6 +1,7 @@
 package io.quorate.sql.textsearch;
 
 import io.quorate.sql.textsearch.token.Characters;
+import io.quorate.sql.unaccent.Unaccent;
 
 /// Normalizes a token to a lexeme.
 public sealed interface Dictionary {
@@ -31,6 +32,31 @@ public sealed interface Dictionary {
         @Override
         public String lexize(String token) {
             return Characters.toLowerCase(token);
+        }
+    }
+
+    /// The filter of the extension `unaccent`.
+    record Unaccenting() implements Dictionary {
+        public static final long OID = 14_152;
+
+        @Override
+        public long oid() {
+            return OID;
+        }
+
+        @Override
+        public String name() {
+            return "unaccent";
+        }
+
+        @Override
+        public String lexize(String token) {
+            return Unaccent.strip(token);
+        }
+
+        @Override
+        public boolean isFilter() {
+            return true;
         }
     }
 

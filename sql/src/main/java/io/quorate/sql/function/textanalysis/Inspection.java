@@ -46,6 +46,8 @@ final class Inspection {
                     requireParser(present(a, 0));
                     return tokens(textAt(a, 1), (type, token) -> List.of(id(type), text(token)));
                 });
+        registry.function(
+                "unaccent_dict", (c, a) -> firstLexeme(dictionary(longAt(a, 0)), textAt(a, 1)));
         registry.function("ts_lexize", (c, a) -> lexemes(dictionary(longAt(a, 0)), textAt(a, 1)));
     }
 
@@ -94,6 +96,12 @@ final class Inspection {
             return lexeme.equals(token) ? null : SqlArray.of(SqlType.TEXT, List.of(lexeme));
         }
         return SqlArray.of(SqlType.TEXT, lexeme.isEmpty() ? List.of() : List.of(lexeme));
+    }
+
+    /// `unaccent` takes any dictionary, and returns a stop word as it is.
+    private static String firstLexeme(Dictionary dictionary, String text) {
+        String lexeme = dictionary.lexize(text);
+        return lexeme.isEmpty() && !dictionary.isFilter() ? text : lexeme;
     }
 
     private static Dictionary dictionary(long oid) {

@@ -27,6 +27,10 @@ import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.textsearch.Dictionary;
+import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
+import io.quorate.sql.textsearch.catalog.TextSearchKind;
+import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import io.quorate.sql.type.Types;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -98,6 +102,7 @@ public final class DependFamily {
                     new Address(CommentTarget.EXTENSION, provided.extension().oid(), 0),
                     MEMBER);
         }
+        ofUnaccent(new TextSearchCatalog(schema));
         schema.database().searchConfigurations().forEach(this::ofSearchConfiguration);
         schema.types().forEach(this::ofType);
         ListedTable.all(schema).forEach(this::ofTable);
@@ -119,6 +124,25 @@ public final class DependFamily {
     private void ofSearchConfiguration(TextSearchDescriptor configuration) {
         Address self = new Address(CommentTarget.SEARCH_CONFIGURATION, configuration.oid(), 0);
         inSchema(self, configuration.schemaIn(schema));
+        if (configuration.uses(Dictionary.Unaccenting.OID)) {
+            add(
+                    self,
+                    new Address(
+                            TextSearchKind.DICTIONARY.catalogOid(), Dictionary.Unaccenting.OID, 0),
+                    NORMAL);
+        }
+    }
+
+    private void ofUnaccent(TextSearchCatalog catalog) {
+        DatabaseDescriptor.Extension extension = catalog.unaccent();
+        if (extension == null) {
+            return;
+        }
+        for (TextSearchObject member : catalog.ofUnaccent()) {
+            Address self = new Address(member.kind().catalogOid(), member.oid(), 0);
+            inSchema(self, member.schema());
+            add(self, new Address(CommentTarget.EXTENSION, extension.oid(), 0), MEMBER);
+        }
     }
 
     private void ofType(TypeDescriptor type) {

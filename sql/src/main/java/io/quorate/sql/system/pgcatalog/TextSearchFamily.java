@@ -96,6 +96,7 @@ public final class TextSearchFamily {
     private static @Nullable String options(Dictionary dictionary) {
         return switch (dictionary) {
             case Dictionary.Simple _ -> null;
+            case Dictionary.Unaccenting _ -> "rules = 'unaccent'";
             case Dictionary.Snowball snowball -> {
                 String language = "'" + snowball.language().sqlName() + "'";
                 yield "language = "

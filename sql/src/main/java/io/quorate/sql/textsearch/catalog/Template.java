@@ -6,7 +6,9 @@ import java.util.Locale;
 /// The templates of the dictionaries that exist. They only fill `pg_ts_template`: no dictionary can be created.
 public enum Template {
     SIMPLE(3727, 3725, "simple dictionary: just lower case and check for stopword"),
-    SNOWBALL(13_150, 13_148, "snowball stemmer");
+    SNOWBALL(13_150, 13_148, "snowball stemmer"),
+    /// The catalog lists no functions for it.
+    UNACCENT(14_153, 0, "");
 
     private final long oid;
     private final long initFunction;
@@ -22,6 +24,7 @@ public enum Template {
         return switch (dictionary) {
             case Dictionary.Simple _ -> SIMPLE;
             case Dictionary.Snowball _ -> SNOWBALL;
+            case Dictionary.Unaccenting _ -> UNACCENT;
         };
     }
 
@@ -34,7 +37,7 @@ public enum Template {
     }
 
     public long lexizeFunction() {
-        return initFunction + 1;
+        return initFunction == 0 ? 0 : initFunction + 1;
     }
 
     TextSearchObject in(String schema) {

@@ -5,6 +5,8 @@ import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.textsearch.BuiltIns;
@@ -23,6 +25,7 @@ public record TextSearchCatalog(Schema schema) {
 
     public List<TextSearchObject> all() {
         List<TextSearchObject> all = new ArrayList<>(BUILT_IN);
+        all.addAll(ofUnaccent());
         for (TextSearchDescriptor each : schema.database().searchConfigurations()) {
             all.add(
                     new TextSearchObject(
@@ -33,6 +36,29 @@ public record TextSearchCatalog(Schema schema) {
                             ""));
         }
         return all;
+    }
+
+    /// The extension `unaccent`; null unless it is installed.
+    public DatabaseDescriptor.@Nullable Extension unaccent() {
+        return schema.database().extension(AvailableExtension.UNACCENT.sqlName());
+    }
+
+    /// The dictionary and the template of that extension.
+    public List<TextSearchObject> ofUnaccent() {
+        DatabaseDescriptor.Extension extension = unaccent();
+        if (extension == null) {
+            return List.of();
+        }
+        String namespace = AvailableExtension.schemaOf(extension, schema);
+        Dictionary dictionary = new Dictionary.Unaccenting();
+        return List.of(
+                new TextSearchObject(
+                        TextSearchKind.DICTIONARY,
+                        dictionary.oid(),
+                        namespace,
+                        dictionary.name(),
+                        ""),
+                Template.UNACCENT.in(namespace));
     }
 
     public List<TextSearchObject> all(TextSearchKind kind) {
