@@ -11,6 +11,7 @@
 \dp sales.*
 \dd sales.*
 \dd public.*
+\dO+ sales.*
 \dn+ sales
 \dx
 \df public.(feeling_like|tickets|rename_customer|longer)

@@ -197,6 +197,17 @@ CREATE CONSTRAINT TRIGGER late AFTER UPDATE ON shard INITIALLY DEFERRED FOR EACH
 ALTER TABLE shard_0 DISABLE TRIGGER cloned;
 COMMENT ON TRIGGER edited ON note IS 'who wrote';
 
+CREATE COLLATION sales.numbers (provider = icu, locale = 'en-u-kn');
+COMMENT ON COLLATION sales.numbers IS 'digits as numbers';
+CREATE DOMAIN surname AS text COLLATE "de-x-icu";
+CREATE TABLE directory (name surname UNIQUE, code text COLLATE sales.numbers, tag text COLLATE "C", other text)
+    PARTITION BY RANGE (name);
+CREATE TABLE directory_low PARTITION OF directory FOR VALUES FROM (MINVALUE) TO ('M');
+CREATE TABLE directory_high PARTITION OF directory FOR VALUES FROM ('M') TO (MAXVALUE);
+CREATE INDEX ON directory (other COLLATE sales.numbers DESC, code COLLATE "C");
+CREATE VIEW last_entry AS SELECT max(name) AS name, max(other COLLATE sales.numbers) AS other FROM directory;
+INSERT INTO directory VALUES ('Ärmel', 'a10', 'x', 'b10'), ('becker', 'a9', 'y', 'b9'), ('Zander', 'a1', 'z', 'b1');
+
 CREATE POLICY known ON note AS RESTRICTIVE FOR SELECT USING (id IN (SELECT s.id FROM shard s) OR body = 'ok'::mood::text);
 CREATE POLICY own_notes ON note TO dump_reader, dump_owner USING (author = current_user) WITH CHECK (sales.taxed(pages) < 50);
 CREATE POLICY low ON shard FOR SELECT USING (id < 10);

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
@@ -82,6 +83,11 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
                                             each.name()))
                             .toList();
             case TYPE, DOMAIN -> types(name);
+            case COLLATION ->
+                    Stream.ofNullable(
+                                    Collations.find(usable(name), name.last(), schema, searchPath))
+                            .map(Securable::of)
+                            .toList();
             case DOMAIN_CONSTRAINT -> parent(name).map(this::types).orElse(List.of());
             case SCHEMA ->
                     Stream.ofNullable(schema.namespace(name.last())).map(Securable::of).toList();

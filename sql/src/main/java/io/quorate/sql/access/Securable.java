@@ -1,6 +1,7 @@
 package io.quorate.sql.access;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -48,6 +49,12 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                 routine.name());
     }
 
+    /// A collation has an owner but no privileges. Otherwise the rules of types apply.
+    public static Securable of(CollationDescriptor collation) {
+        return new Securable(
+                Kind.TYPE, collation.oid(), "collation", collation.schema(), collation.name());
+    }
+
     public static Securable of(NamespaceDescriptor namespace) {
         return new Securable(Kind.SCHEMA, namespace.oid(), "schema", "", namespace.name());
     }
@@ -84,6 +91,7 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         schema.sequences().forEach(each -> all.add(of(each)));
         schema.views().forEach(each -> all.add(of(each)));
         schema.routines().forEach(each -> all.add(of(each)));
+        schema.collations().forEach(each -> all.add(of(each)));
         all.removeIf(Securable::isTemporary);
         return all;
     }
@@ -111,6 +119,7 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         changed(before.sequences(), after.sequences(), bare).forEach(each -> all.add(of(each)));
         changed(before.views(), after.views(), bare).forEach(each -> all.add(of(each)));
         changed(before.routines(), after.routines(), bare).forEach(each -> all.add(of(each)));
+        changed(before.collations(), after.collations(), bare).forEach(each -> all.add(of(each)));
         all.removeIf(Securable::isTemporary);
         return all;
     }

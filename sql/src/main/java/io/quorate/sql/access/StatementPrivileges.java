@@ -273,6 +273,9 @@ public final class StatementPrivileges {
             case ObjectStatement.CreateEnum create -> requireCreate(create.name());
             case ObjectStatement.CreateComposite create -> requireCreate(create.name());
             case ObjectStatement.CreateDomain create -> requireCreate(create.name());
+            case ObjectStatement.CreateCollation create -> requireCreate(create.name());
+            case ObjectStatement.RefreshCollation refresh ->
+                    requireOwner(ObjectKind.COLLATION, refresh.name());
             case ObjectStatement.RefreshMaterializedView refresh ->
                     requireOwner(ObjectKind.TABLE, refresh.name());
             case ObjectStatement.AlterSequence alter ->

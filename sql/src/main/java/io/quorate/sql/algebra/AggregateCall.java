@@ -64,6 +64,7 @@ public record AggregateCall(
     public boolean equals(@Nullable Object other) {
         return other instanceof AggregateCall that
                 && function().oid() == that.function().oid()
+                && function().name().equals(that.function().name())
                 && type().equals(that.type())
                 && arguments.equals(that.arguments)
                 && distinct == that.distinct

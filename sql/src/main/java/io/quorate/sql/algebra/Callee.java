@@ -9,6 +9,7 @@ import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.resolve.Calls;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,13 @@ public record Callee(
         return isUserDefined() || SettingDependence.runsQuery(oid);
     }
 
+    /// The collation that the call of a user's routine gives to its parameters; null for the default.
+    public @Nullable Collation collation() {
+        return implementation instanceof RoutineImplementation routine
+                ? routine.signature().collation()
+                : null;
+    }
+
     /// Whether it is the operator with this symbol.
     public boolean isOperator(String symbol) {
         return operator != null && operator.symbol().equals(symbol);
@@ -93,6 +101,7 @@ public record Callee(
                 && oid == that.oid
                 && argumentTypes.equals(that.argumentTypes)
                 && resultType.equals(that.resultType)
+                && Objects.equals(collation(), that.collation())
                 && Objects.equals(
                         operator == null ? null : operator.symbol(),
                         that.operator == null ? null : that.operator.symbol());

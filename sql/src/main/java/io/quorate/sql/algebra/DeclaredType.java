@@ -1,26 +1,109 @@
 package io.quorate.sql.algebra;
 
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.type.RowTypes;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.Derivation;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What SQL knows of a value's type beyond its `SqlType`, in which a domain is its base type and all anonymous
 /// records are alike. It passes through subqueries and views while binding, and has no effect on execution.
 ///
 /// @param domain its oid; 0 for none
 /// @param fields of an anonymous record; empty if they are not known
-public record DeclaredType(long domain, List<OutputColumn> fields) {
-    public static final DeclaredType PLAIN = new DeclaredType(0, List.of());
+public record DeclaredType(long domain, List<OutputColumn> fields, Derivation collation) {
+    public static final DeclaredType PLAIN = new DeclaredType(0, List.of(), Derivation.DEFAULT);
 
-    public static DeclaredType ofDomain(long oid) {
-        return oid == 0 ? PLAIN : new DeclaredType(oid, List.of());
+    /// Of a column, variable or value of a domain.
+    ///
+    /// @param collation null for the default
+    public static DeclaredType of(long domain, @Nullable Collation collation) {
+        return domain == 0 && collation == null
+                ? PLAIN
+                : new DeclaredType(domain, List.of(), Derivation.implicit(collation));
+    }
+
+    public static DeclaredType of(RelationColumn column) {
+        return of(
+                column instanceof ColumnDescriptor stored ? stored.domain() : 0,
+                column.collation());
     }
 
     public static DeclaredType ofRecord(List<OutputColumn> fields) {
-        return new DeclaredType(0, List.copyOf(fields));
+        return new DeclaredType(0, List.copyOf(fields), Derivation.DEFAULT);
     }
 
-    /// Of the result of UNION, CASE and the like: what all inputs agree on.
+    public DeclaredType withCollation(Derivation derivation) {
+        return derivation.equals(collation) ? this : new DeclaredType(domain, fields, derivation);
+    }
+
+    /// Of a reference to a column that has such a value.
+    public DeclaredType ofColumn() {
+        return withCollation(collation.ofColumn());
+    }
+
+    /// Whether it or one of its fields has more than the default.
+    public boolean hasCollations() {
+        boolean found = collation.strength() != Derivation.Strength.DEFAULT;
+        for (int i = 0; !found && i < fields.size(); i++) {
+            found = fields.get(i).declared().hasCollations();
+        }
+        return found;
+    }
+
+    /// The fields of a value of this type; empty if it has none, or they are not known. Those of a table's row type
+    /// have the collations of its columns.
+    public List<OutputColumn> fieldsOf(SqlType type, Schema schema) {
+        List<RowTypes.Field> known = RowTypes.fieldsOf(type);
+        if (known == null) {
+            return fields;
+        }
+        TableDescriptor table = schema.table(type.oid());
+        List<OutputColumn> all = new ArrayList<>();
+        for (RowTypes.Field field : known) {
+            ColumnDescriptor column = table == null ? null : table.column(field.name());
+            all.add(
+                    OutputColumn.computed(field.name(), field.type())
+                            .withDeclared(of(0, column == null ? null : column.collation())));
+        }
+        return all;
+    }
+
+    /// Of the result of UNION, CASE and the like: what all inputs agree on, with the collation that they derive.
     public static DeclaredType common(List<DeclaredType> inputs) {
         DeclaredType first = inputs.getFirst();
-        return inputs.stream().allMatch(first::equals) ? first : PLAIN;
+        if (inputs.stream().allMatch(first::equals)) {
+            return first;
+        }
+        Derivation derived =
+                inputs.stream()
+                        .map(DeclaredType::collation)
+                        .reduce(Derivation.DEFAULT, Derivation::and);
+        DeclaredType bare = first.withoutCollations();
+        if (!inputs.stream().map(DeclaredType::withoutCollations).allMatch(bare::equals)) {
+            return PLAIN.withCollation(derived);
+        }
+        List<OutputColumn> merged = new ArrayList<>();
+        for (OutputColumn field : first.fields) {
+            List<DeclaredType> ofField =
+                    inputs.stream().map(each -> each.fields.get(merged.size()).declared()).toList();
+            merged.add(field.withDeclared(common(ofField)));
+        }
+        return new DeclaredType(first.domain, List.copyOf(merged), derived);
+    }
+
+    private DeclaredType withoutCollations() {
+        return new DeclaredType(
+                domain,
+                fields.stream()
+                        .map(field -> field.withDeclared(field.declared().withoutCollations()))
+                        .toList(),
+                Derivation.DEFAULT);
     }
 }

@@ -74,6 +74,7 @@ public record WindowCall(
     public boolean equals(@Nullable Object other) {
         return other instanceof WindowCall that
                 && resolved.function().oid() == that.resolved.function().oid()
+                && name().equals(that.name())
                 && type().equals(that.type())
                 && arguments.equals(that.arguments)
                 && Objects.equals(filter, that.filter)

@@ -22,10 +22,12 @@ import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.TypeVersions;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.CounterStore;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -149,6 +151,10 @@ final class Restores {
                     && restored.scopes().values().stream()
                             .anyMatch(each -> !each.routines().isEmpty())) {
                 throw RoutineDescriptor.clusterTooOld();
+            }
+            if (env.clusterVersion() < Collation.CLUSTER_VERSION
+                    && restored.scopes().values().stream().anyMatch(Collations::occurIn)) {
+                throw Collation.clusterTooOld();
             }
             if (env.clusterVersion() < RowSecurity.CLUSTER_VERSION
                     && restored.tables().stream()

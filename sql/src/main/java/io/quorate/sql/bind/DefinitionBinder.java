@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.CollatedValue;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.query.Domains;
@@ -180,7 +181,8 @@ public final class DefinitionBinder {
     }
 
     public String domainCheck(Expression condition, SqlType type) {
-        return store(condition, (binding, tree) -> new Domains(binding).condition(tree, type));
+        return store(
+                condition, (binding, tree) -> new Domains(binding).condition(tree, type, null));
     }
 
     public BoundView view(Query query) {
@@ -271,8 +273,8 @@ public final class DefinitionBinder {
         return new TableExpressions(binding(null)).check(Parser.parseExpression(stored), table);
     }
 
-    /// A stored partition key, over the row of a table with its columns.
-    public Expr bindPartitionKey(String stored, TableDescriptor table) {
+    /// A stored partition key or index expression, over the row of a table with its columns.
+    public CollatedValue bindKey(String stored, TableDescriptor table) {
         return new TableExpressions(binding(null)).ofPartitionKey(stored, table);
     }
 

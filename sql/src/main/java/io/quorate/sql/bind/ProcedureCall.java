@@ -3,6 +3,7 @@ package io.quorate.sql.bind;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
@@ -25,7 +26,7 @@ public final class ProcedureCall {
     /// The column with the procedure's oid.
     public static final int OID = 0;
 
-    /// The column that is a NULL of the procedure's result type.
+    /// The column that is a NULL of the procedure's result type, and has the collation of the call.
     public static final int RESULT = 1;
 
     /// The column of the first input parameter.
@@ -57,9 +58,14 @@ public final class ProcedureCall {
         row.addAll(call.children());
         List<SqlType> types = new ArrayList<>(List.of(SqlType.OID, call.type()));
         types.addAll(call.callee().argumentTypes());
+        List<OutputColumn> columns = new ArrayList<>();
+        types.forEach(type -> columns.add(OutputColumn.computed("", type)));
+        columns.set(
+                RESULT,
+                columns.get(RESULT).withDeclared(DeclaredType.of(0, call.callee().collation())));
         return new BoundStatement.BoundQuery(
                 new Rel.Values(types, List.of(row)),
-                types.stream().map(type -> OutputColumn.computed("", type)).toList(),
+                List.copyOf(columns),
                 binding.parameters().finished(),
                 false);
     }

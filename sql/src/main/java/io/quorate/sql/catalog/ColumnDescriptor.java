@@ -2,6 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import org.jspecify.annotations.Nullable;
 
 /// A column of a table.
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param generation whether `defaultSql` computes the values instead
 /// @param missing the encoded value of rows written before the column was added, null for NULL
 /// @param dimensions of an array as declared, which bind nothing; 0 where it is none
+/// @param collation its own or its domain's; null for the default
 public record ColumnDescriptor(
         int id,
         String name,
@@ -23,7 +25,8 @@ public record ColumnDescriptor(
         @Nullable ByteSlice missing,
         long domain,
         Generation generation,
-        int dimensions)
+        int dimensions,
+        @Nullable Collation collation)
         implements RelationColumn {
 
     /// How a column gets its values.
@@ -55,7 +58,8 @@ public record ColumnDescriptor(
                 missing,
                 0,
                 Generation.NONE,
-                type.isArray() ? 1 : 0);
+                type.isArray() ? 1 : 0,
+                null);
     }
 
     /// GENERATED … AS IDENTITY, whose default is the next value of a sequence the column owns.
@@ -97,6 +101,10 @@ public record ColumnDescriptor(
 
     public ColumnDescriptor withDomain(long newDomain) {
         return RecordCopy.of(this).set(ColumnDescriptor::domain).to(newDomain).build();
+    }
+
+    public ColumnDescriptor withCollation(@Nullable Collation newCollation) {
+        return RecordCopy.of(this).set(ColumnDescriptor::collation).to(newCollation).build();
     }
 
     public ColumnDescriptor withDimensions(int newDimensions) {

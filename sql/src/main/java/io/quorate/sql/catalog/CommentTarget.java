@@ -29,6 +29,9 @@ public record CommentTarget(long classOid, long objectOid, int subId)
     /// `pg_policy`.
     public static final long POLICY = 3256;
 
+    /// `pg_collation`.
+    public static final long COLLATION = 3456;
+
     /// `pg_extension`.
     public static final long EXTENSION = 3079;
 

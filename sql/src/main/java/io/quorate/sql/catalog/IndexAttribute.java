@@ -2,6 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.collation.IcuLocale;
 import java.util.List;
 
 /// An optional part of an [IndexDescriptor], which has at most one of each kind. Attributes refer to index columns by
@@ -41,6 +42,11 @@ public sealed interface IndexAttribute {
                     classes.stream().map(each -> new ColumnClass(each.name(), List.of())).toList(),
                     List.of());
         }
+    }
+
+    /// The entries were computed with ICU: for the order of a column, or in an expression or the predicate.
+    record IcuVersion(String version) implements IndexAttribute {
+        public static final IcuVersion CURRENT = new IcuVersion(IcuLocale.VERSION);
     }
 
     /// The operator class of an index column.

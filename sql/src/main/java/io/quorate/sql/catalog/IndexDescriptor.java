@@ -3,10 +3,13 @@ package io.quorate.sql.catalog;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -111,8 +114,9 @@ public record IndexDescriptor(
                 .build();
     }
 
+    /// For entries that are yet to be written, and so with this node's version of ICU.
     public IndexDescriptor withStorage(long newStorage, int newKeyId) {
-        return RecordCopy.of(this)
+        return RecordCopy.of(isOutdated() ? with(IndexAttribute.IcuVersion.CURRENT) : this)
                 .set(IndexDescriptor::storage)
                 .to(newStorage)
                 .set(IndexDescriptor::keyId)
@@ -136,7 +140,55 @@ public record IndexDescriptor(
     }
 
     public IndexDescriptor withOrders(List<ColumnOrder> newOrders) {
-        return RecordCopy.of(this).set(IndexDescriptor::orders).to(newOrders).build();
+        IndexDescriptor ordered =
+                RecordCopy.of(this).set(IndexDescriptor::orders).to(newOrders).build();
+        return attribute(IndexAttribute.IcuVersion.class) == null
+                        && newOrders.stream()
+                                .anyMatch(order -> Collation.localeOf(order.collation()) != null)
+                ? ordered.with(IndexAttribute.IcuVersion.CURRENT)
+                : ordered;
+    }
+
+    /// For entries that are yet to be written.
+    public IndexDescriptor withoutIcuVersion() {
+        return RecordCopy.of(this)
+                .set(IndexDescriptor::attributes)
+                .to(
+                        attributes.stream()
+                                .filter(each -> !(each instanceof IndexAttribute.IcuVersion))
+                                .toList())
+                .build();
+    }
+
+    /// See [ColumnOrder#collation].
+    public List<Collation> collations() {
+        return orders.stream().map(ColumnOrder::collation).filter(Objects::nonNull).toList();
+    }
+
+    /// Whether another version of ICU computed its entries, so that this node can neither find nor add any.
+    public boolean isOutdated() {
+        IndexAttribute.IcuVersion built = attribute(IndexAttribute.IcuVersion.class);
+        return built != null && !built.equals(IndexAttribute.IcuVersion.CURRENT);
+    }
+
+    /// Throws 55000 if it [#isOutdated].
+    public void requireCurrent() {
+        if (isOutdated()) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "index \"" + name + "\" has a collation version mismatch")
+                    .withDetail(
+                            "It was built with ICU %s, but this node has ICU %s."
+                                    .formatted(
+                                            Check.present(
+                                                            attribute(
+                                                                    IndexAttribute.IcuVersion
+                                                                            .class),
+                                                            "it is outdated")
+                                                    .version(),
+                                            IcuLocale.VERSION))
+                    .withHint("Rebuild it with REINDEX.");
+        }
     }
 
     public IndexDescriptor withNullsNotDistinct(boolean areEqual) {
@@ -204,7 +256,13 @@ public record IndexDescriptor(
 
     /// Serving a constraint of that name, and named after it.
     public IndexDescriptor asConstraint(String newName, boolean isPrimary) {
-        return RecordCopy.of(withName(newName))
+        IndexDescriptor ordered =
+                isPrimary
+                        ? withoutIcuVersion()
+                                .withOrders(
+                                        Collections.nCopies(orders.size(), ColumnOrder.ASCENDING))
+                        : this;
+        return RecordCopy.of(ordered.withName(newName))
                 .set(IndexDescriptor::constraint)
                 .to(newName)
                 .set(IndexDescriptor::primary)

@@ -61,6 +61,9 @@ final class Mentions {
             found.add(type.type());
             if (type instanceof TypeDescriptor.DomainType domain) {
                 found.add(domain.domain());
+                if (domain.collation() != null) {
+                    found.add(domain.collation().oid());
+                }
                 found.add(domain.defaultSql());
                 domain.checks().forEach(check -> found.add(check.expressionSql()));
             }
@@ -74,6 +77,7 @@ final class Mentions {
             add(column.domain());
             add(column.defaultSql());
         }
+        table.collations().forEach(collation -> add(collation.oid()));
         table.checks().forEach(check -> add(check.expressionSql()));
         for (TriggerDescriptor trigger : table.triggers()) {
             add(trigger);

@@ -1,6 +1,8 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
+import org.jspecify.annotations.Nullable;
 
 /// A column as the binder needs it.
 public interface RelationColumn {
@@ -9,4 +11,9 @@ public interface RelationColumn {
     SqlType type();
 
     boolean notNull();
+
+    /// Null for the default of its type.
+    default @Nullable Collation collation() {
+        return null;
+    }
 }

@@ -2,6 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -96,6 +97,7 @@ public final class Renumbering {
                         .withSequences(map(objects.sequences()))
                         .withViews(map(objects.views()))
                         .withRoutines(map(objects.routines()))
+                        .withCollations(map(objects.collations()))
                         .withComments(map(objects.comments()))
                         .withRoles(map(objects.roles()))
                         .withRights(map(objects.rights()));
@@ -132,6 +134,7 @@ public final class Renumbering {
         private static boolean isDescriptor(Record record) {
             return record instanceof SqlType
                     || record instanceof SqlType.Field
+                    || record instanceof Collation
                     || record.getClass().getPackage() == Renumbering.class.getPackage();
         }
     }

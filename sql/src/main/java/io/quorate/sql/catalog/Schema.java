@@ -474,6 +474,22 @@ public final class Schema {
         return found;
     }
 
+    /// The user's collation of that oid.
+    public @Nullable CollationDescriptor collation(long oid) {
+        return byOid(objects.collations(), oid);
+    }
+
+    /// Those that users made, in order of oid.
+    public Collection<CollationDescriptor> collations() {
+        return objects().collations().values();
+    }
+
+    /// The user's collation of that name.
+    public @Nullable CollationDescriptor findCollation(
+            @Nullable String schema, String name, List<String> searchPath) {
+        return findNamed(Kind.COLLATION, CollationDescriptor.class, schema, name, searchPath);
+    }
+
     /// Views and materialised views, in order of oid.
     public Collection<Derived> derived() {
         return Derived.of(Stream.<Relation>concat(tables().stream(), views().stream()));

@@ -34,6 +34,7 @@ public record SchemaIndex(
         SEQUENCE,
         TYPE,
         ROUTINE,
+        COLLATION,
         CONSTRAINT,
         /// The oid of a partition, index or constraint, or of the array type or relation of a type.
         PART,
@@ -156,6 +157,8 @@ public record SchemaIndex(
                 case TableDescriptor table -> names(table);
                 case RoutineDescriptor routine ->
                         name(Kind.ROUTINE, routine.schema(), routine.name());
+                case CollationDescriptor collation ->
+                        name(Kind.COLLATION, collation.schema(), collation.name());
                 default -> throw new IllegalArgumentException("no descriptor: " + descriptor);
             }
             parts.forEach(part -> name(Kind.RELATION, part.schema(), part.name()));

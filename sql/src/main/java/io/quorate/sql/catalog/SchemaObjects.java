@@ -23,12 +23,14 @@ public record SchemaObjects(
         PersistentTreeMap<Long, SequenceDescriptor> sequences,
         PersistentTreeMap<Long, ViewDescriptor> views,
         PersistentTreeMap<Long, RoutineDescriptor> routines,
+        PersistentTreeMap<Long, CollationDescriptor> collations,
         PersistentTreeMap<CommentTarget, String> comments,
         PersistentTreeMap<Long, RoleDescriptor> roles,
         PersistentTreeMap<Long, RightsDescriptor> rights,
         SchemaIndex index) {
     public static final SchemaObjects NONE =
             new SchemaObjects(
+                    PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
@@ -48,6 +50,7 @@ public record SchemaObjects(
                     CommentTarget.ROUTINE,
                     CommentTarget.CONSTRAINT,
                     CommentTarget.TRIGGER,
+                    CommentTarget.COLLATION,
                     CommentTarget.POLICY,
                     CommentTarget.NAMESPACE);
 
@@ -111,6 +114,14 @@ public record SchemaObjects(
         return withRoutines(routines.without(routine.oid()));
     }
 
+    public SchemaObjects with(CollationDescriptor collation) {
+        return withCollations(collations.with(collation.oid(), collation));
+    }
+
+    public SchemaObjects without(CollationDescriptor collation) {
+        return withCollations(collations.without(collation.oid()));
+    }
+
     public SchemaObjects with(RoleDescriptor role) {
         return withRoles(roles.with(role.oid(), role));
     }
@@ -143,6 +154,7 @@ public record SchemaObjects(
                 sequences,
                 views,
                 routines,
+                collations,
                 comments,
                 roles,
                 rights,
@@ -157,6 +169,7 @@ public record SchemaObjects(
                 sequences,
                 views,
                 routines,
+                collations,
                 comments,
                 roles,
                 rights,
@@ -171,6 +184,7 @@ public record SchemaObjects(
                 sequences,
                 views,
                 routines,
+                collations,
                 comments,
                 roles,
                 rights,
@@ -185,6 +199,7 @@ public record SchemaObjects(
                 changed,
                 views,
                 routines,
+                collations,
                 comments,
                 roles,
                 rights,
@@ -199,6 +214,7 @@ public record SchemaObjects(
                 sequences,
                 changed,
                 routines,
+                collations,
                 comments,
                 roles,
                 rights,
@@ -213,10 +229,26 @@ public record SchemaObjects(
                 sequences,
                 views,
                 changed,
+                collations,
                 comments,
                 roles,
                 rights,
                 indexAfter(changed.changesSince(routines)));
+    }
+
+    public SchemaObjects withCollations(PersistentTreeMap<Long, CollationDescriptor> changed) {
+        return new SchemaObjects(
+                namespaces,
+                types,
+                tables,
+                sequences,
+                views,
+                routines,
+                changed,
+                comments,
+                roles,
+                rights,
+                indexAfter(changed.changesSince(collations)));
     }
 
     public SchemaObjects withComments(PersistentTreeMap<CommentTarget, String> changed) {
@@ -227,6 +259,7 @@ public record SchemaObjects(
                 sequences,
                 views,
                 routines,
+                collations,
                 changed,
                 roles,
                 rights,
@@ -241,6 +274,7 @@ public record SchemaObjects(
                 sequences,
                 views,
                 routines,
+                collations,
                 comments,
                 changed,
                 rights,
@@ -255,6 +289,7 @@ public record SchemaObjects(
                 sequences,
                 views,
                 routines,
+                collations,
                 comments,
                 roles,
                 changed,
@@ -278,13 +313,14 @@ public record SchemaObjects(
                 sequences.and(others.sequences),
                 views.and(others.views),
                 routines.and(others.routines),
+                collations.and(others.collations),
                 comments.and(others.comments),
                 roles.and(others.roles),
                 rights.and(others.rights),
                 index.and(others.index));
     }
 
-    /// The table, view, sequence, type, routine, namespace or role of that oid.
+    /// The table, view, sequence, type, routine, collation, namespace or role of that oid.
     @Nullable Object descriptor(long oid) {
         Long key = oid;
         Object found = tables.get(key);
@@ -292,6 +328,7 @@ public record SchemaObjects(
         found = found != null ? found : sequences.get(key);
         found = found != null ? found : types.get(key);
         found = found != null ? found : routines.get(key);
+        found = found != null ? found : collations.get(key);
         found = found != null ? found : namespaces.get(key);
         return found != null ? found : roles.get(key);
     }
@@ -349,6 +386,7 @@ public record SchemaObjects(
         changes.addAll(sequences.changesSince(earlier.sequences));
         changes.addAll(views.changesSince(earlier.views));
         changes.addAll(routines.changesSince(earlier.routines));
+        changes.addAll(collations.changesSince(earlier.collations));
         Set<Long> oids = new TreeSet<>();
         for (Change<Long, ?> change : changes) {
             if (change.before() != null) {
@@ -362,6 +400,7 @@ public record SchemaObjects(
     private boolean hasObject(long oid) {
         return types.containsKey(oid)
                 || routines.containsKey(oid)
+                || collations.containsKey(oid)
                 || has(new CommentTarget(CommentTarget.NAMESPACE, oid, 0))
                 || has(new CommentTarget(CommentTarget.RELATION, oid, 0));
     }
@@ -374,6 +413,9 @@ public record SchemaObjects(
         }
         if (target.classOid() == CommentTarget.ROUTINE) {
             return routines.containsKey(oid);
+        }
+        if (target.classOid() == CommentTarget.COLLATION) {
+            return collations.containsKey(oid);
         }
         if (target.classOid() == CommentTarget.TYPE) {
             return types.containsKey(oid);

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -119,6 +120,18 @@ public record TableDescriptor(
             count--;
         }
         return columns.subList(0, count);
+    }
+
+    /// Those of its columns and indexes, without the default.
+    public List<Collation> collations() {
+        List<Collation> all = new ArrayList<>(0);
+        for (ColumnDescriptor column : columns) {
+            if (column.collation() != null) {
+                all.add(column.collation());
+            }
+        }
+        secondary.forEach(index -> all.addAll(index.collations()));
+        return all;
     }
 
     /// The composite type of its rows.

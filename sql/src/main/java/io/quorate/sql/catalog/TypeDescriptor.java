@@ -3,6 +3,7 @@ package io.quorate.sql.catalog;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -119,6 +120,7 @@ public sealed interface TypeDescriptor {
     ///
     /// @param checks over `VALUE`
     /// @param domain the oid of the domain that it is over, 0 for none; `type` is the base type of them all
+    /// @param collation its own or that of the domain below; null for the default
     record DomainType(
             long oid,
             long arrayOid,
@@ -128,7 +130,8 @@ public sealed interface TypeDescriptor {
             boolean notNull,
             @Nullable String defaultSql,
             List<CheckDescriptor> checks,
-            long domain)
+            long domain,
+            @Nullable Collation collation)
             implements TypeDescriptor {
         /// The first that knows domains over domains.
         public static final int NESTING_CLUSTER_VERSION = 3;
@@ -145,6 +148,12 @@ public sealed interface TypeDescriptor {
                     .set(DomainType::name)
                     .to(newName)
                     .build();
+        }
+
+        /// That of `VALUE` in its checks: as in PostgreSQL, not its own but that of the type that it is over.
+        public @Nullable Collation collationOfValue(Schema catalog) {
+            DomainType below = catalog.domain(domain);
+            return below == null ? null : below.collation();
         }
 
         /// This domain and those that it is over, innermost first.

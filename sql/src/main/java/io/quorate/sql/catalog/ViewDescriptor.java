@@ -1,8 +1,10 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A view: a query that stands for a table where it is read.
 ///
@@ -68,8 +70,14 @@ public record ViewDescriptor(
     }
 
     /// @param updatable whether it is a column of the table that changes through the view are about
-    public record ViewColumn(String name, SqlType type, boolean updatable)
+    /// @param collation null for the default
+    public record ViewColumn(
+            String name, SqlType type, boolean updatable, @Nullable Collation collation)
             implements RelationColumn {
+        public ViewColumn(String name, SqlType type, boolean updatable) {
+            this(name, type, updatable, null);
+        }
+
         @Override
         public boolean notNull() {
             return false;
@@ -121,13 +129,14 @@ public record ViewDescriptor(
         for (ViewColumn column : columns) {
             all.add(
                     new ColumnDescriptor(
-                            all.size() + 1,
-                            column.name(),
-                            column.type(),
-                            false,
-                            null,
-                            ColumnDescriptor.Identity.NONE,
-                            null));
+                                    all.size() + 1,
+                                    column.name(),
+                                    column.type(),
+                                    false,
+                                    null,
+                                    ColumnDescriptor.Identity.NONE,
+                                    null)
+                            .withCollation(column.collation()));
         }
         return new TableDraft(oid, schema, name)
                 .columns(all)

@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -63,6 +64,11 @@ final class Comments {
                     new CommentTarget(
                             CommentTarget.POLICY, new PolicyChanges(session).oidOf(name), 0);
             case SCHEMA -> namespace(name, schema);
+            case COLLATION ->
+                    new CommentTarget(
+                            CommentTarget.COLLATION,
+                            new CollationChanges(session).changeable(name).oid(),
+                            0);
             case TYPE, DOMAIN ->
                     new CommentTarget(
                             CommentTarget.TYPE,

@@ -2,23 +2,30 @@ package io.quorate.sql.ddl;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.DefinitionBinder.BoundView;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE TABLE AS, SELECT INTO and CREATE MATERIALIZED VIEW: a table made for the rows of a query.
@@ -81,6 +88,24 @@ final class CreateTableAs {
         return table;
     }
 
+    /// Null if the column has the collation of its type.
+    private @Nullable QualifiedName collation(Name column, SqlType type, DeclaredType declared) {
+        if (!declared.collation().isDetermined()) {
+            throw new QuorateException(
+                            ErrorCode.INDETERMINATE_COLLATION,
+                            "no collation was derived for column \"%s\" with collatable type %s"
+                                    .formatted(column.text(), type.withTypmod(-1).format()))
+                    .withHint("Use the COLLATE clause to set the collation explicitly.");
+        }
+        Schema schema = session.changes().known();
+        Collation derived = declared.collation().result();
+        TypeDescriptor.DomainType domain = schema.domain(declared.domain());
+        return !Collation.appliesTo(type)
+                        || Objects.equals(derived, domain == null ? null : domain.collation())
+                ? null
+                : CollationNames.shown(Collations.describe(derived, schema), schema, List.of());
+    }
+
     private TableStatement.CreateTable definition(
             TableStatement.CreateTableAs create, List<OutputColumn> columns) {
         List<Name> names = create.columns();
@@ -106,7 +131,12 @@ final class CreateTableAs {
                             : Deparser.userType(
                                     domain, false, session.changes().known(), List.of());
             elements.add(
-                    new TableStatement.ColumnDefinition(name, typeName, null, List.of(), position));
+                    new TableStatement.ColumnDefinition(
+                            name,
+                            typeName,
+                            collation(name, type, column.declared()),
+                            List.of(),
+                            position));
         }
         return new TableStatement.CreateTable(
                 create.persistence(),

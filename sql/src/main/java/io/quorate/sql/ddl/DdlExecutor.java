@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
+import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
@@ -532,6 +533,10 @@ public final class DdlExecutor {
         types.createDomain(statement, schemaFor(statement.name(), session), session);
     }
 
+    public void createCollation(ObjectStatement.CreateCollation statement, DdlSession session) {
+        new CollationChanges(session).create(statement, schemaFor(statement.name(), session));
+    }
+
     public void addEnumValue(ObjectStatement.AddEnumValue statement, DdlSession session) {
         types.addValue(statement, session);
     }
@@ -550,6 +555,10 @@ public final class DdlExecutor {
 
     /// ALTER of a kind without columns.
     public void alterObject(ObjectStatement.AlterObject statement, DdlSession session) {
+        if (statement.kind() == ObjectKind.COLLATION) {
+            new CollationChanges(session).alter(statement);
+            return;
+        }
         if (statement.kind() == ObjectKind.SCHEMA
                 && statement.action() instanceof AlterAction.RenameTo rename) {
             Namespaces.rename(statement.name().last(), rename.name().text(), session);

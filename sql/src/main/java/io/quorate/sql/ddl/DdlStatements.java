@@ -8,11 +8,13 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
+import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.role.Ownership;
@@ -92,6 +94,7 @@ public final class DdlStatements {
         Schema before = session.changes().known();
         CrossDatabaseNames.refuseIn(statement, before);
         session.authorize(statement);
+        ColumnCollations.requireStorable(statement, session);
         // The statement's expressions could change the role.
         long creator = session.principal().oid();
         Runnable adopt = () -> Ownership.adopt(creator, before, schemas.catalog(), session);
@@ -233,6 +236,14 @@ public final class DdlStatements {
             case ObjectStatement.CreateDomain create -> {
                 ddl.createDomain(create, session);
                 yield "CREATE DOMAIN";
+            }
+            case ObjectStatement.CreateCollation create -> {
+                ddl.createCollation(create, session);
+                yield "CREATE COLLATION";
+            }
+            case ObjectStatement.RefreshCollation refresh -> {
+                new CollationChanges(session).refresh(refresh.name());
+                yield "ALTER COLLATION";
             }
             case ObjectStatement.RefreshMaterializedView refresh -> {
                 session.actAs(

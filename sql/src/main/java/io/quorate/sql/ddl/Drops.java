@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Derived;
@@ -37,9 +38,11 @@ import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement.Drop;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.textsearch.Dictionary;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -66,6 +69,7 @@ final class Drops {
     private final Map<Long, TypeDescriptor> types = new LinkedHashMap<>();
     private final Set<DatabaseDescriptor.Extension> extensions = new LinkedHashSet<>();
     private final Set<TextSearchDescriptor> configurations = new LinkedHashSet<>();
+    private final Map<Long, CollationDescriptor> collations = new LinkedHashMap<>();
     private final List<ColumnOf> columns = new ArrayList<>();
     private final Dependents dependents;
 
@@ -89,6 +93,7 @@ final class Drops {
                         case SEQUENCE -> findSequence(name);
                         case SCHEMA -> findNamespace(name.last());
                         case TYPE, DOMAIN -> findType(name);
+                        case COLLATION -> findCollation(name);
                         case EXTENSION -> findExtension(name.last());
                         case TEXT_SEARCH_CONFIGURATION -> findConfiguration(name);
                         // The only rules are those that define views.
@@ -113,6 +118,7 @@ final class Drops {
                 || !namespaces.isEmpty()
                 || !extensions.isEmpty()
                 || !configurations.isEmpty()
+                || !collations.isEmpty()
                 || !types.isEmpty()) {
             dropFound();
         }
@@ -148,6 +154,58 @@ final class Drops {
         return new ConfigurationChanges(session).described(configuration);
     }
 
+    private boolean findCollation(QualifiedName name) {
+        CollationDescriptor collation =
+                CollationNames.find(name, changes.known(), session.searchPath());
+        if (collation == null) {
+            return false;
+        }
+        if (collation.isPredefined()) {
+            throw new QuorateException(
+                    ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                    "cannot drop "
+                            + described(collation)
+                            + " because it is required by the database system");
+        }
+        collations.put(collation.oid(), collation);
+        return true;
+    }
+
+    private String described(CollationDescriptor collation) {
+        return "collation "
+                + CollationNames.quoted(
+                        collation.collation(), changes.known(), session.searchPath());
+    }
+
+    /// The columns and domains of a collation go with it, and so do the expressions, indexes and views that use it.
+    private void addUses(CollationDescriptor collation, Schema schema) {
+        String on = described(collation);
+        Collation used = collation.collation();
+        for (TypeDescriptor.DomainType domain :
+                schema.mentioning(collation.oid(), TypeDescriptor.DomainType.class)) {
+            if (used.equals(domain.collation())
+                    && types.putIfAbsent(domain.oid(), domain) == null) {
+                dependents.going(domain.oid());
+                dependents.add("type " + session.shown(domain.schema(), domain.name()), on);
+                addUses(domain, schema);
+            }
+        }
+        for (TableDescriptor table : schema.mentioning(collation.oid(), TableDescriptor.class)) {
+            List<ColumnDescriptor> found =
+                    table.visibleColumns().stream()
+                            .filter(column ->
+                                    used.equals(column.collation())
+                                            && !columns.contains(
+                                                    new ColumnOf(table.oid(), column.name())))
+                            .toList();
+            addIfPartitionedBy(table, found, schema, on);
+            if (!tables.containsKey(table.oid()) && table.query() == null) {
+                found.forEach(column -> addColumn(table, column, on));
+            }
+        }
+        dependents.addUsers(collation.oid(), 0, on);
+    }
+
     private boolean findType(QualifiedName name) {
         TypeDescriptor type =
                 changes.known()
@@ -181,21 +239,15 @@ final class Drops {
 
     /// The columns, attributes and domains of a type.
     private void addColumns(TypeDescriptor type, Schema schema, String on) {
-        addTablesPartitionedBy(type, schema, on);
+        for (TableDescriptor table : schema.mentioning(type.oid(), TableDescriptor.class)) {
+            addIfPartitionedBy(table, UserTypes.columnsOf(type, table), schema, on);
+        }
         for (TableDescriptor table : schema.mentioning(type.oid(), TableDescriptor.class)) {
             if (tables.containsKey(table.oid()) || table.query() != null) {
                 continue;
             }
             for (ColumnDescriptor column : UserTypes.columnsOf(type, table)) {
-                dependents.add(
-                        "column " + column.name() + " of table " + session.shown(table),
-                        column.type().oid() == type.arrayOid() ? on + "[]" : on);
-                columns.add(new ColumnOf(table.oid(), column.name()));
-                dependents.going(table, column.name());
-                dependents.addUsers(
-                        table.oid(),
-                        column.id(),
-                        "column " + column.name() + " of table " + session.shown(table));
+                addColumn(table, column, column.type().oid() == type.arrayOid() ? on + "[]" : on);
             }
         }
         for (TypeDescriptor other : schema.mentioning(type.oid(), TypeDescriptor.class)) {
@@ -214,17 +266,23 @@ final class Drops {
         }
     }
 
+    private void addColumn(TableDescriptor table, ColumnDescriptor column, String on) {
+        String described = "column " + column.name() + " of table " + session.shown(table);
+        dependents.add(described, on);
+        columns.add(new ColumnOf(table.oid(), column.name()));
+        dependents.going(table, column.name());
+        dependents.addUsers(table.oid(), column.id(), described);
+    }
+
     /// A table cannot lose a column of its partition key, so it goes as a whole.
-    private void addTablesPartitionedBy(TypeDescriptor type, Schema schema, String on) {
-        for (TableDescriptor table : schema.mentioning(type.oid(), TableDescriptor.class)) {
-            if (table.isPartitioned()
-                    && UserTypes.columnsOf(type, table).stream()
-                            .anyMatch(column -> PartitionChanges.isInKey(table, column.name()))
-                    && tables.putIfAbsent(table.oid(), table) == null) {
-                dependents.going(table.oid());
-                dependents.add(session.described(table), on);
-                addDependents(table, schema);
-            }
+    private void addIfPartitionedBy(
+            TableDescriptor table, List<ColumnDescriptor> going, Schema schema, String on) {
+        if (table.isPartitioned()
+                && going.stream().anyMatch(column -> PartitionChanges.isInKey(table, column.name()))
+                && tables.putIfAbsent(table.oid(), table) == null) {
+            dependents.going(table.oid());
+            dependents.add(session.described(table), on);
+            addDependents(table, schema);
         }
     }
 
@@ -320,6 +378,12 @@ final class Drops {
                 contents.put(each.oid(), () -> dependents.add(described(each), on));
             }
         }
+        for (CollationDescriptor collation : schema.collations()) {
+            if (collation.schema().equals(name)) {
+                collations.put(collation.oid(), collation);
+                contents.put(collation.oid(), () -> dependents.add(described(collation), on));
+            }
+        }
         contents.keySet().forEach(dependents::going);
         for (RoutineDescriptor routine : schema.routines()) {
             if (routine.schema().equals(name)) {
@@ -382,6 +446,7 @@ final class Drops {
         views.values().forEach(view -> addUsers(view));
         namespaces.forEach(namespace -> addContents(namespace, schema));
         List.copyOf(types.values()).forEach(type -> addUses(type, schema));
+        collations.values().forEach(collation -> addUses(collation, schema));
         sequences
                 .values()
                 .forEach(sequence -> dependents.addUsers(sequence.oid(), 0, described(sequence)));
@@ -426,6 +491,7 @@ final class Drops {
         }
         types.values().forEach(changes::remove);
         configurations.forEach(changes::remove);
+        collations.values().forEach(changes::remove);
         extensions.forEach(extension -> Extensions.remove(extension, changes));
         namespaces.forEach(namespace -> Namespaces.remove(namespace, changes));
     }
@@ -485,6 +551,9 @@ final class Drops {
         }
         if (statement.kind() == ObjectKind.TEXT_SEARCH_CONFIGURATION) {
             return described(configurations.iterator().next());
+        }
+        if (!collations.isEmpty()) {
+            return described(collations.values().iterator().next());
         }
         if (!types.isEmpty()) {
             TypeDescriptor type = types.values().iterator().next();
@@ -658,6 +727,9 @@ final class Drops {
         }
         if (statement.kind() == ObjectKind.SCHEMA && !statement.ifExists()) {
             throw DdlErrors.missingSchema(name.last());
+        }
+        if (statement.kind() == ObjectKind.COLLATION && !statement.ifExists()) {
+            throw CollationNames.undefined(name);
         }
         String kind = statement.kind().sql().toLowerCase(Locale.ROOT);
         String message = kind + " \"" + name.last() + "\" does not exist";

@@ -123,6 +123,9 @@ public final class Namespaces {
         locked.routines().stream()
                 .filter(each -> each.schema().equals(from))
                 .forEach(each -> changes.put(each.withName(to, each.name())));
+        locked.collations().stream()
+                .filter(each -> each.schema().equals(from))
+                .forEach(each -> changes.put(each.withName(to, each.name())));
         forgetInitialPublic(found, changes);
         changes.put(new NamespaceDescriptor(found.oid(), to));
     }

@@ -8,6 +8,8 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -19,6 +21,8 @@ import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.Derivation;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,11 +44,11 @@ final class Views {
         Schema schema = changes.known();
         String name = statement.name().last();
         BoundView bound = session.definitions().view(statement.query());
-        List<ViewColumn> columns = columns(statement, bound.columns());
+        List<ViewColumn> columns = columns(statement, bound.columns(), session);
         String schemaName = placeOf(bound, name, place, session);
         ViewDescriptor before = existing(statement, schemaName, schema);
         if (before != null) {
-            checkReplacement(before, columns);
+            checkReplacement(before, columns, schema);
         }
         ViewDescriptor view =
                 new ViewDescriptor(
@@ -82,7 +86,11 @@ final class Views {
         List<ViewColumn> columns = new ArrayList<>(view.columns());
         columns.set(
                 index,
-                new ViewColumn(to, columns.get(index).type(), columns.get(index).updatable()));
+                new ViewColumn(
+                        to,
+                        columns.get(index).type(),
+                        columns.get(index).updatable(),
+                        columns.get(index).collation()));
         session.changes().put(view.withColumns(columns));
     }
 
@@ -140,7 +148,9 @@ final class Views {
         List<ViewColumn> columns = new ArrayList<>();
         for (int i = 0; i < updatable.size(); i++) {
             ViewColumn column = view.columns().get(i);
-            columns.add(new ViewColumn(column.name(), column.type(), updatable.get(i)));
+            columns.add(
+                    new ViewColumn(
+                            column.name(), column.type(), updatable.get(i), column.collation()));
         }
         return view.withUpdatable(columns);
     }
@@ -191,7 +201,8 @@ final class Views {
                 .contains(value.toLowerCase(Locale.ROOT));
     }
 
-    private static List<ViewColumn> columns(CreateView statement, List<OutputColumn> outputs) {
+    private static List<ViewColumn> columns(
+            CreateView statement, List<OutputColumn> outputs, DdlSession session) {
         List<Name> names = statement.columns();
         if (names.size() > outputs.size()) {
             throw new QuorateException(
@@ -212,7 +223,16 @@ final class Views {
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "column \"" + name + "\" has pseudo-type " + output.type().format());
             }
-            columns.add(new ViewColumn(name, output.type(), false));
+            Derivation collation = output.declared().collation();
+            if (!collation.isDetermined()) {
+                throw Derivation.undetermined("view column \"" + name + "\"");
+            }
+            columns.add(
+                    new ViewColumn(
+                            name,
+                            output.type(),
+                            false,
+                            ColumnCollations.derived(collation, output.type(), session)));
         }
         return columns;
     }
@@ -236,7 +256,8 @@ final class Views {
     }
 
     /// The columns that a view has stay; more may follow.
-    private static void checkReplacement(ViewDescriptor before, List<ViewColumn> columns) {
+    private static void checkReplacement(
+            ViewDescriptor before, List<ViewColumn> columns, Schema schema) {
         if (columns.size() < before.columns().size()) {
             throw new QuorateException(
                     ErrorCode.INVALID_TABLE_DEFINITION, "cannot drop columns from view");
@@ -271,6 +292,15 @@ final class Views {
                                 + old.type().format()
                                 + " to "
                                 + now.type().format());
+            }
+            if (Collation.conflict(old.collation(), now.collation())) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_TABLE_DEFINITION,
+                        "cannot change collation of view column \"%s\" from \"%s\" to \"%s\""
+                                .formatted(
+                                        old.name(),
+                                        Collations.describe(old.collation(), schema).name(),
+                                        Collations.describe(now.collation(), schema).name()));
             }
         }
     }

@@ -1,7 +1,16 @@
 package io.quorate.sql.function;
 
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The types at one place of call, after resolution: nothing polymorphic is left.
-public record Signature(List<SqlType> argumentTypes, SqlType resultType) {}
+///
+/// @param collation that the arguments of a user's routine derive; null for the default
+public record Signature(
+        List<SqlType> argumentTypes, SqlType resultType, @Nullable Collation collation) {
+    public Signature(List<SqlType> argumentTypes, SqlType resultType) {
+        this(argumentTypes, resultType, null);
+    }
+}

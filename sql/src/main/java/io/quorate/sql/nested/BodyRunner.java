@@ -82,6 +82,9 @@ public interface BodyRunner extends AutoCloseable {
 
     BodyType typeOf(TypeName name);
 
+    /// A type with a COLLATE clause.
+    BodyType collated(BodyType type, QualifiedName collation);
+
     /// `relation.column%TYPE`.
     BodyType typeOfColumn(QualifiedName relation, String column);
 

@@ -1,16 +1,49 @@
 package io.quorate.sql.nested;
 
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The type of a variable.
 ///
 /// @param type for a domain, its base type
 /// @param domain its oid; 0 for none
 /// @param fields of a row; empty for other types, and for `record`
-public record BodyType(SqlType type, long domain, List<OutputColumn> fields) {
+/// @param collation null for the default
+public record BodyType(
+        SqlType type, long domain, List<OutputColumn> fields, @Nullable Collation collation) {
+    public BodyType(SqlType type, long domain, List<OutputColumn> fields) {
+        this(type, domain, fields, null);
+    }
+
+    /// With the collations that the catalog has for its domain or its fields.
+    public static BodyType of(SqlType type, long domain, Schema schema) {
+        TypeDescriptor.DomainType made = schema.domain(domain);
+        return new BodyType(
+                type,
+                domain,
+                DeclaredType.PLAIN.fieldsOf(type, schema),
+                made == null ? null : made.collation());
+    }
+
+    /// Unchanged for null, and if the type has no collation.
+    public BodyType under(@Nullable Collation newCollation) {
+        return newCollation == null || !Collation.appliesTo(type)
+                ? this
+                : new BodyType(type, domain, fields, newCollation);
+    }
+
+    /// Without its fields.
+    public DeclaredType declared() {
+        return DeclaredType.of(domain, collation);
+    }
+
     public static BodyType of(SqlType type) {
         return of(type, 0);
     }
@@ -35,6 +68,7 @@ public record BodyType(SqlType type, long domain, List<OutputColumn> fields) {
     public static BodyType of(OutputColumn column) {
         return column.declared().fields().isEmpty()
                 ? of(column.type(), column.declared().domain())
+                        .under(column.declared().collation().result())
                 : new BodyType(column.type(), 0, column.declared().fields());
     }
 }

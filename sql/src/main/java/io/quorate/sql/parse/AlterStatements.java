@@ -45,6 +45,7 @@ final class AlterStatements {
             case "schema" -> object(ObjectKind.SCHEMA, position);
             case "type" -> type(position);
             case "domain" -> domain(position);
+            case "collation" -> collation(position);
             case "database" -> database(position);
             case "default" -> grammar.roles.defaultPrivileges(position);
             case "role", "user", "group" ->
@@ -76,7 +77,6 @@ final class AlterStatements {
     private Statement otherObject(int position) {
         if (!tokens.atAny(
                 "access",
-                "collation",
                 "conversion",
                 "event",
                 "extension",
@@ -143,6 +143,17 @@ final class AlterStatements {
             throw tokens.syntaxError();
         }
         return new ObjectStatement.AlterObject(kind, name, action, position);
+    }
+
+    private Statement collation(int position) {
+        tokens.next();
+        QualifiedName name = grammar.names.qualified();
+        AlterAction action = actions.common();
+        if (action != null) {
+            return new ObjectStatement.AlterObject(ObjectKind.COLLATION, name, action, position);
+        }
+        tokens.expect("refresh", "version");
+        return new ObjectStatement.RefreshCollation(name, position);
     }
 
     private Statement type(int position) {

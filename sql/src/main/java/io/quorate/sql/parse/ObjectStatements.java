@@ -27,7 +27,6 @@ final class ObjectStatements {
             Set.of(
                     "access",
                     "cast",
-                    "collation",
                     "constraint",
                     "conversion",
                     "default",
@@ -80,6 +79,9 @@ final class ObjectStatements {
         }
         if (tokens.at("database")) {
             return createDatabase(position);
+        }
+        if (tokens.accept("collation")) {
+            return createCollation(position);
         }
         if (tokens.at("extension")) {
             return createExtension(position);
@@ -305,6 +307,14 @@ final class ObjectStatements {
             constraints.addAll(grammar.constraints.ofColumn());
         }
         return new ObjectStatement.CreateDomain(name, type, collation, constraints, position);
+    }
+
+    private Statement createCollation(int position) {
+        boolean ifNotExists = tokens.accept("if", "not", "exists");
+        QualifiedName name = grammar.names.qualified();
+        QualifiedName from = tokens.accept("from") ? grammar.names.qualified() : null;
+        List<Option> options = from == null ? grammar.options.parameters() : List.of();
+        return new ObjectStatement.CreateCollation(ifNotExists, name, options, from, position);
     }
 
     private Statement createDatabase(int position) {

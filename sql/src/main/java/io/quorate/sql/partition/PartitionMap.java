@@ -1,12 +1,14 @@
 package io.quorate.sql.partition;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
 import io.quorate.sql.catalog.Partitioning.Limit;
 import io.quorate.sql.catalog.Partitioning.Strategy;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.value.Datums;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.CollationKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -36,6 +38,7 @@ public final class PartitionMap {
 
     private final Strategy strategy;
     private final List<SqlType> types;
+    private final List<ColumnOrder> orders;
 
     /// Ascending. Slot `i` ends at point `i`; the last two slots are the rest and the keys with a NULL.
     private final List<List<Object>> points = new ArrayList<>();
@@ -46,10 +49,16 @@ public final class PartitionMap {
     private final Map<Integer, Map<Integer, Integer>> hashed = new TreeMap<>();
 
     /// @param types of the key's columns
+    /// @param collations of the key's columns; null for the order of the type
     /// @param bounds which do not overlap
-    public PartitionMap(Strategy strategy, List<SqlType> types, List<Bound> bounds) {
+    public PartitionMap(
+            Strategy strategy,
+            List<SqlType> types,
+            List<@Nullable Collation> collations,
+            List<Bound> bounds) {
         this.strategy = strategy;
         this.types = List.copyOf(types);
+        this.orders = collations.stream().map(ColumnOrder.ASCENDING::withCollation).toList();
         int rest = bounds.indexOf(new Bound.Default());
         int ofNull = rest;
         List<Piece> pieces = new ArrayList<>();
@@ -130,7 +139,9 @@ public final class PartitionMap {
             if (left instanceof Infinity || right instanceof Infinity || right == null) {
                 return Integer.compare(side(left), side(right));
             }
-            int order = Datums.compare(types.get(i), left, right);
+            int order =
+                    CollationKeys.compare(
+                            types.get(i), orders.get(i).localeFor(types.get(i)), left, right);
             if (order != 0) {
                 return order;
             }
@@ -158,6 +169,11 @@ public final class PartitionMap {
 
     public Strategy strategy() {
         return strategy;
+    }
+
+    /// How the values of one column of the key are ordered.
+    public ColumnOrder order(int column) {
+        return orders.get(column);
     }
 
     public List<SqlType> types() {

@@ -361,7 +361,7 @@ final class Activation implements Variables, AutoCloseable {
             DeclaredType type =
                     shape.type().sameTypeAs(SqlType.RECORD)
                             ? DeclaredType.ofRecord(shape.fields())
-                            : DeclaredType.ofDomain(shape.domain());
+                            : shape.declared();
             return new Variable(slot.index(), Variable.WHOLE, shape.type(), type, shape);
         }
         boolean isOfRow = shape.type().kind() == TypeKind.RECORD;

@@ -198,18 +198,22 @@ public final class PlFunction {
         }
         BodyType type = types[slot.index()];
         if (type == null || typeVersions[slot.index()] != runner.namesVersion()) {
-            type =
-                    switch (slot.type()) {
-                        case Slot.Known known -> known.type();
-                        case Slot.Named named -> runner.typeOf(named.name());
-                        case Slot.OfColumn of -> runner.typeOfColumn(of.relation(), of.column());
-                        case Slot.OfRow of -> runner.typeOfRow(of.relation());
-                    };
+            type = resolved(slot.type(), runner);
             requireConcrete(slot, type.type());
             types[slot.index()] = type;
             typeVersions[slot.index()] = runner.namesVersion();
         }
         return type;
+    }
+
+    private BodyType resolved(Slot.Type type, BodyRunner runner) {
+        return switch (type) {
+            case Slot.Known known -> known.type();
+            case Slot.Named named -> runner.typeOf(named.name()).under(header().collation());
+            case Slot.OfColumn of -> runner.typeOfColumn(of.relation(), of.column());
+            case Slot.OfRow of -> runner.typeOfRow(of.relation());
+            case Slot.Collated of -> runner.collated(resolved(of.type(), runner), of.collation());
+        };
     }
 
     private static void requireConcrete(Slot slot, SqlType type) {

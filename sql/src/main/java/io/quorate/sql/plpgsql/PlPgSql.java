@@ -93,7 +93,8 @@ public final class PlPgSql implements Language {
                         kind == Header.Kind.TRIGGER
                                 ? BodyType.of(SqlType.RECORD)
                                 : routine.result(),
-                        descriptor.returnsSet()),
+                        descriptor.returnsSet(),
+                        routine.collation()),
                 routine.signature(),
                 sourceOf(routine),
                 runner);

@@ -33,8 +33,7 @@ final class TriggerVariables {
                         table.visibleColumns().stream()
                                 .map(column ->
                                         OutputColumn.computed(column.name(), column.type())
-                                                .withDeclared(
-                                                        DeclaredType.ofDomain(column.domain())))
+                                                .withDeclared(DeclaredType.of(column)))
                                 .toList());
         newRow = slot(program, "new");
         oldRow = slot(program, "old");

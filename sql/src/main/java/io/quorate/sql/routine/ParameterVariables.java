@@ -1,6 +1,5 @@
 package io.quorate.sql.routine;
 
-import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.nested.Variables;
@@ -45,12 +44,7 @@ public record ParameterVariables(TypedRoutine routine, @Nullable Object[] values
             return null;
         }
         BodyType type = routine.inputs().get(number - 1).type();
-        return new Variable(
-                number - 1,
-                Variable.WHOLE,
-                type.type(),
-                DeclaredType.ofDomain(type.domain()),
-                null);
+        return new Variable(number - 1, Variable.WHOLE, type.type(), type.declared(), null);
     }
 
     @Override

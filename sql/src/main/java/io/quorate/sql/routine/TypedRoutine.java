@@ -7,9 +7,12 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A version of a routine with the types of its calls. A session passes the same object for the same version and types, so
 /// it is compared by identity.
@@ -19,6 +22,7 @@ public final class TypedRoutine {
     private final List<Parameter> parameters = new ArrayList<>();
     private final List<Parameter> inputs;
     private final BodyType result;
+    private final @Nullable Collation collation;
 
     /// @param name empty if it has none
     public record Parameter(String name, RoutineDescriptor.Mode mode, BodyType type) {}
@@ -28,6 +32,10 @@ public final class TypedRoutine {
             RoutineDescriptor descriptor, Signature types, Schema schema, List<String> searchPath) {
         this.descriptor = descriptor;
         signature = RoutineTypes.signature(descriptor, schema, searchPath);
+        collation =
+                types.argumentTypes().stream().anyMatch(Collation::appliesTo)
+                        ? Objects.requireNonNullElse(types.collation(), Collation.DEFAULT)
+                        : null;
         SqlType resultType = types.resultType();
         boolean isRowOfOutputs =
                 descriptor.outputs().size() > 1
@@ -44,7 +52,7 @@ public final class TypedRoutine {
                     new Parameter(
                             parameter.name(),
                             parameter.mode(),
-                            typeOf(parameter.typeOid(), type, schema)));
+                            typeOf(parameter.typeOid(), type, schema).under(collation)));
         }
         inputs = parameters.stream().filter(each -> each.mode().isInput()).toList();
         result = typeOf(descriptor.typeOid(), resultType, schema);
@@ -64,7 +72,9 @@ public final class TypedRoutine {
 
     private static BodyType typeOf(long declared, SqlType actual, Schema schema) {
         TypeDescriptor.DomainType domain = schema.domain(declared);
-        return domain == null ? BodyType.of(actual) : BodyType.of(domain.type(), declared);
+        return domain == null
+                ? BodyType.of(actual, 0, schema)
+                : BodyType.of(domain.type(), declared, schema);
     }
 
     public RoutineDescriptor descriptor() {
@@ -74,6 +84,11 @@ public final class TypedRoutine {
     /// As CONTEXT lines show it: `f(integer,text)`.
     public String signature() {
         return signature;
+    }
+
+    /// What the call gives to parameters and variables; null if no argument has a collation.
+    public @Nullable Collation collation() {
+        return collation;
     }
 
     /// All of them, in order.

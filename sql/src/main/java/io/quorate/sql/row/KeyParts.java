@@ -6,12 +6,16 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.CollationKeys;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.KeyEncoding;
 import org.jspecify.annotations.Nullable;
 
 /// One column of an index key in the column's order. An ascending part is the value's [KeyEncoding]. A
 /// descending one has the bytes after the marker inverted, which reverses the order because no encoding is a
 /// prefix of another. NULL is one byte, below or above the marker.
+///
+/// Under an ICU locale, the marker and the string's sort key come before that encoding, which then breaks ties.
 public final class KeyParts {
     /// The parts of all values but NULL, in either direction.
     public static final KeyRange NOT_NULL = KeyRange.prefix(ByteSlice.of(KeyEncoding.VALUE));
@@ -32,6 +36,11 @@ public final class KeyParts {
             return;
         }
         int marker = out.length();
+        IcuLocale locale = order.localeFor(type);
+        if (locale != null && value != null) {
+            out.putByte(KeyEncoding.VALUE);
+            locale.writeSortKey(CollationKeys.significant(type, (String) value), out);
+        }
         KeyEncoding.encode(type, value, out);
         if (order.descending()) {
             invert(out.backingArray(), marker + 1, out.length());
@@ -45,14 +54,28 @@ public final class KeyParts {
             return null;
         }
         if (!order.descending()) {
-            return KeyEncoding.decode(type, in);
+            return decodeAscending(type, order, in);
         }
         byte[] rest = key.slice(in.position()).toByteArray();
         invert(rest, 1, rest.length);
         ByteReader ascending = new ByteReader(ByteSlice.wrap(rest));
-        Object value = KeyEncoding.decode(type, ascending);
+        Object value = decodeAscending(type, order, ascending);
         in.skip(ascending.position());
         return value;
+    }
+
+    private static @Nullable Object decodeAscending(
+            SqlType type, ColumnOrder order, ByteReader in) {
+        if (order.localeFor(type) != null) {
+            int next = in.getByte();
+            if (next != KeyEncoding.VALUE) {
+                return null;
+            }
+            while (next != 0) {
+                next = in.getByte();
+            }
+        }
+        return KeyEncoding.decode(type, in);
     }
 
     private static void invert(byte[] bytes, int from, int to) {

@@ -179,6 +179,7 @@ public final class TableRows {
 
     /// Whether an index has an entry for a row, whose hidden columns are computed.
     public boolean isIn(IndexDescriptor index, @Nullable Object[] row) {
+        index.requireCurrent();
         return !index.isPartial() || Boolean.TRUE.equals(row[positionById[index.predicateId()]]);
     }
 
@@ -218,6 +219,7 @@ public final class TableRows {
 
     /// The entry of a row in an ordered index, which holds it.
     public IndexEntry entry(IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
+        index.requireCurrent();
         ByteWriter out = Keys.indexPrefix(table, index);
         boolean hasNull = false;
         for (int i = 0; i < index.columnIds().size(); i++) {
@@ -344,6 +346,7 @@ public final class TableRows {
 
     /// The key prefix of an index whose first columns have these values.
     public ByteSlice prefix(IndexDescriptor index, @Nullable Object[] firstValues) {
+        index.requireCurrent();
         ByteWriter out = Keys.indexPrefix(table, index);
         for (int i = 0; i < firstValues.length; i++) {
             KeyParts.encode(typeOf(index, i), index.orders().get(i), firstValues[i], out);

@@ -59,6 +59,10 @@ public final class BoundBodies {
                 && Dependencies.OBJECT_TYPES.contains(literal.type().oid())) {
             return BoundSql.write(BoundSql.Value.of(literal.type(), literal.value()));
         }
+        Long collation = resolution.collations.get(node);
+        if (collation != null) {
+            return CollationNames.bound(collation);
+        }
         Long oid = resolution.userTypes.get(node);
         String name = resolution.outputNames.get(node);
         return switch (node) {

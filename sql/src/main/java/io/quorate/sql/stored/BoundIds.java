@@ -60,6 +60,9 @@ public final class BoundIds {
                     new BoundSql.RoutineCall(
                             id(routine.oid()), Trees.rewrite(routine.call(), this::replace)));
         }
+        if (CollationNames.oidOf(node) >= 0) {
+            return CollationNames.bound(ids.applyAsLong(CollationNames.oidOf(node)));
+        }
         if (node instanceof TypeName type && BoundSql.id(type.name()) >= 0) {
             return new TypeName(
                     BoundSql.name(id(BoundSql.id(type.name()))),

@@ -67,6 +67,10 @@ public final class BoundSqlWriter {
         if (!inQuery && resolution.wholeRows.containsKey(node)) {
             return BoundSql.write(new BoundSql.OwnRow());
         }
+        Long collation = resolution.collations.get(node);
+        if (collation != null) {
+            return CollationNames.bound(collation);
+        }
         Long oid = resolution.userTypes.get(node);
         BoundSql.FieldId id = resolution.fields.get(node);
         SqlType rowType = resolution.rowTypes.get(node);

@@ -2,6 +2,7 @@ package io.quorate.sql.stored;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -23,6 +24,7 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -89,6 +91,11 @@ public final class Deparser {
 
     /// An element of an index or partition key: in parentheses unless it is a column or looks like a call.
     public static String element(Expression expression, boolean pretty) {
+        if (expression instanceof Expression.Collate collate) {
+            return element(collate.operand(), pretty)
+                    + " COLLATE "
+                    + Identifiers.quote(collate.collation().parts());
+        }
         String text = AstPrinter.definition(expression, pretty);
         return switch (expression) {
             case FunctionCall _,
@@ -165,6 +172,12 @@ public final class Deparser {
         return switch (node) {
             case FunctionCall call -> call(call);
             case Expression.Cast cast -> cast(cast);
+            case QualifiedName name when CollationNames.oidOf(name) >= 0 -> {
+                CollationDescriptor collation = schema.collation(CollationNames.oidOf(name));
+                yield collation == null
+                        ? name
+                        : CollationNames.shown(collation, schema, searchPath);
+            }
             case TypeName type when BoundSql.id(type.name()) >= 0 ->
                     userType(BoundSql.id(type.name()), type.isArray(), schema, searchPath);
             // In a row, t.* would be expanded.

@@ -178,6 +178,8 @@ public final class Dependencies {
             }
         } else if (node instanceof TypeName type && BoundSql.id(type.name()) >= 0) {
             add(BoundSql.id(type.name()));
+        } else if (CollationNames.oidOf(node) >= 0) {
+            add(CollationNames.oidOf(node));
         } else if (node instanceof Expression.Accessor.Field field) {
             BoundSql.FieldId id = BoundSql.FieldId.parse(field.name());
             if (id != null) {

@@ -8,6 +8,7 @@ import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableExpression.Join;
@@ -29,6 +30,7 @@ public final class Resolution {
     final Set<Node> literalsOfSeveralTypes = Collections.newSetFromMap(new IdentityHashMap<>());
     final Map<Node, SqlType> rowTypes = new IdentityHashMap<>();
     final Map<Node, Long> userTypes = new IdentityHashMap<>();
+    final Map<Node, Long> collations = new IdentityHashMap<>();
     final Map<Node, BoundSql.FieldId> fields = new IdentityHashMap<>();
     final Map<Node, List<RangeEntry.Column>> columns = new IdentityHashMap<>();
     final Map<Node, @Nullable RangeEntry> wholeRows = new IdentityHashMap<>();
@@ -71,6 +73,11 @@ public final class Resolution {
 
     public void userType(TypeName name, long oid) {
         userTypes.put(name, oid);
+    }
+
+    /// The name of a user's collation.
+    public void collation(QualifiedName name, long oid) {
+        collations.put(name, oid);
     }
 
     public void field(Expression.Accessor.Field access, SqlType of) {

@@ -3,6 +3,7 @@ package io.quorate.sql.system;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -10,9 +11,11 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.parse.lex.Words;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.CatalogNames;
+import io.quorate.sql.system.pgcatalog.CollationFamily;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.Descriptions;
 import io.quorate.sql.system.pgcatalog.ObjectIdentities;
@@ -48,12 +51,13 @@ record Answers(CatalogNames names, Definitions definitions) {
             case "pg_function_is_visible" -> names.routines().exists(oid(arguments)) ? true : null;
             case "pg_operator_is_visible" ->
                     names.routines().operatorName(oid(arguments)) != null ? true : null;
-            case "pg_collation_is_visible", "pg_opclass_is_visible", "pg_opfamily_is_visible" ->
-                    true;
             case "pg_ts_config_is_visible" -> isVisible(TextSearchKind.CONFIGURATION, arguments);
             case "pg_ts_dict_is_visible" -> isVisible(TextSearchKind.DICTIONARY, arguments);
             case "pg_ts_parser_is_visible" -> isVisible(TextSearchKind.PARSER, arguments);
             case "pg_ts_template_is_visible" -> isVisible(TextSearchKind.TEMPLATE, arguments);
+            case "pg_collation_is_visible", "pg_collation_actual_version" ->
+                    ofCollation(function, oid(arguments));
+            case "pg_opclass_is_visible", "pg_opfamily_is_visible" -> true;
             case "pg_get_userbyid" -> userName(oid(arguments));
             case "pg_get_expr", "pg_get_expr_ext" ->
                     definitions()
@@ -175,6 +179,20 @@ record Answers(CatalogNames names, Definitions definitions) {
     private @Nullable Boolean isTableVisible(long oid) {
         ObjectIndex.Named relation = names.objects().relation(oid);
         return relation == null ? null : names.objects().isVisible(relation, names.searchPath());
+    }
+
+    private @Nullable Object ofCollation(String function, long oid) {
+        CollationDescriptor collation = Collations.byOid(oid, names.schema());
+        if (function.equals("pg_collation_is_visible")) {
+            return collation == null
+                    ? null
+                    : Collations.isVisible(collation, names.schema(), names.searchPath());
+        }
+        if (collation == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT, "collation with OID " + oid + " does not exist");
+        }
+        return CollationFamily.version(collation);
     }
 
     private @Nullable Boolean isTypeVisible(int oid) {

@@ -13,6 +13,7 @@ import io.quorate.sql.system.informationschema.InformationSchema;
 import io.quorate.sql.system.pgcatalog.CatalogNames;
 import io.quorate.sql.system.pgcatalog.ClassFamily;
 import io.quorate.sql.system.pgcatalog.ClusterFamily;
+import io.quorate.sql.system.pgcatalog.CollationFamily;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.DependFamily;
@@ -93,6 +94,7 @@ public final class SystemCatalog {
                 .register(contents);
         new IndexFamily(types).register(contents);
         new TypeFamily(types).register(contents);
+        CollationFamily.register(contents);
         new RoutineFamily(functions).register(contents);
         new ClusterFamily().register(contents);
         LockFamily.register(contents);

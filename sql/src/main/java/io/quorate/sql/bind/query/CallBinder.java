@@ -5,12 +5,14 @@ import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.OrderedSets;
 import io.quorate.sql.bind.resolve.Sorting;
 import io.quorate.sql.bind.routine.Inlining;
 import io.quorate.sql.bind.routine.RoutineCalls;
 import io.quorate.sql.bind.routine.Subexpressions;
 import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Grouping;
 import io.quorate.sql.bind.scope.Place;
@@ -392,15 +394,16 @@ final class CallBinder implements Subexpressions {
                 filterExpression == null
                         ? null
                         : expressions.at(Place.FILTER).bindCondition(filterExpression, "FILTER");
-        return expressions
-                .scope()
-                .closure()
-                .placed(
-                        new Expr.PendingAggregate(
-                                new AggregateCall(
-                                        aggregate, arguments, call.distinct(), order, filter)),
-                        expressions.place(),
-                        position);
+        Closure closure = expressions.scope().closure();
+        return new CollationBinder(expressions.binding())
+                .aggregate(
+                        call,
+                        new AggregateCall(aggregate, arguments, call.distinct(), order, filter),
+                        bound ->
+                                closure.placed(
+                                        new Expr.PendingAggregate(bound),
+                                        expressions.place(),
+                                        position));
     }
 
     private static Expr asWritten(Expr argument) {

@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
@@ -15,12 +16,16 @@ import io.quorate.sql.bind.scope.CommonTableDefinition;
 import io.quorate.sql.bind.scope.CommonTableName;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.Derivation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -222,11 +227,37 @@ public final class CommonTables {
                         union.all(),
                         base.rel(),
                         stepOf(step, columns, name, union.position()).rel());
+        requireSameCollations(columns, step.columns(), name, union.position());
         return new Bound(
                 new CommonTableDefinition(
                         binding.nextCommonTable(), name, united(columns, step.columns())),
                 ownTables.around(rel),
                 With.Materialization.MATERIALIZED);
+    }
+
+    /// The recursive term was bound with the collations of the other one.
+    private void requireSameCollations(
+            List<OutputColumn> base, List<OutputColumn> step, String name, int position) {
+        for (int i = 0; i < base.size(); i++) {
+            Derivation own = base.get(i).declared().collation();
+            Derivation overall = own.and(step.get(i).declared().collation());
+            new Derivations(binding).requireNoConflict(overall, position);
+            if (Collation.conflict(own.result(), overall.result())) {
+                Schema schema = binding.context().schema();
+                throw Errors.error(
+                                ErrorCode.COLLATION_MISMATCH,
+                                "recursive query \"%s\" column %d has collation \"%s\" in non-recursive term but collation \"%s\" overall"
+                                        .formatted(
+                                                name,
+                                                i + 1,
+                                                Collations.describe(own.result(), schema).name(),
+                                                Collations.describe(overall.result(), schema)
+                                                        .name()),
+                                position)
+                        .withHint(
+                                "Use the COLLATE clause to set the collation of the non-recursive term.");
+            }
+        }
     }
 
     private static List<OutputColumn> united(List<OutputColumn> base, List<OutputColumn> step) {

@@ -229,6 +229,10 @@ final class CompoundBinder {
         Expr.Subquery bound =
                 binder.subquery(query.query(), expressions, SubqueryKind.ARRAY, SqlType.VOID);
         SqlType element = binder.onlyColumn(bound, query.position());
+        Binding binding = expressions.binding();
+        binding.declare(
+                query,
+                DeclaredType.PLAIN.withCollation(binding.declaredType(query.query()).collation()));
         SqlType plain = element.withTypmod(-1);
         SqlType type = plain.kind() == TypeKind.ARRAY ? plain : SqlType.arrayOf(plain);
         if (type == null) {

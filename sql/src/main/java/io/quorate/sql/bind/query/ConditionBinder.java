@@ -381,7 +381,7 @@ final class ConditionBinder {
     }
 
     private List<Expr> elements(Compound.Row row) {
-        return expressions.bindAll(expressions.expanded(row).elements());
+        return expressions.rows().operands(row);
     }
 
     /// `(a, b) op (c, d)`.

@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
@@ -12,10 +13,12 @@ import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Binds what domains ask of their values.
 public final class Domains {
@@ -56,14 +59,24 @@ public final class Domains {
         List<BoundCheck> checks = new ArrayList<>();
         for (CheckDescriptor check : sorted) {
             Expression condition = Parser.parseExpression(check.expressionSql());
-            checks.add(new BoundCheck(check.name(), condition(condition, domain.type())));
+            checks.add(
+                    new BoundCheck(
+                            check.name(),
+                            condition(
+                                    condition,
+                                    domain.type(),
+                                    domain.collationOfValue(binding.context().schema()))));
         }
         return List.copyOf(checks);
     }
 
     /// A condition over a row of `VALUE` alone.
-    public Expr condition(Expression condition, SqlType type) {
-        Scope.Column value = new Scope.Column("value", new Expr.ColumnRef(0, type), 0, 0, null);
+    ///
+    /// @param collation of `VALUE`; null for the default
+    public Expr condition(Expression condition, SqlType type, @Nullable Collation collation) {
+        Scope.Column value =
+                new Scope.Column("value", new Expr.ColumnRef(0, type), 0, 0, null)
+                        .withDeclared(DeclaredType.of(0, collation));
         Scope scope = new Scope(new Closure(), List.of(), List.of(value), List.of());
         return new ExpressionBinder(binding, scope, Place.CHECK).bindCondition(condition, "CHECK");
     }

@@ -7,6 +7,8 @@ import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollationBinder;
+import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.scope.Binding;
@@ -20,7 +22,6 @@ import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.BitString;
@@ -28,6 +29,8 @@ import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.Derivation;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.numeric.Numeric;
 import java.util.ArrayList;
@@ -111,7 +114,7 @@ public final class ExpressionBinder {
                     case Compound compound -> compounds.bind(compound);
                 };
         binding.record(found -> found.bound(expression, bound));
-        return bound;
+        return CollationBinder.finished(expression, bound, binding);
     }
 
     List<Expr> bindAll(List<Expression> expressions) {
@@ -237,7 +240,7 @@ public final class ExpressionBinder {
     private Expr cast(Expression.Cast cast) {
         Expr value = castTo(type(cast.type()), cast.operand(), cast.position());
         if (TypeBinder.made(cast.type(), binding.context()) instanceof DomainType domain) {
-            binding.declare(cast, DeclaredType.ofDomain(domain.oid()));
+            binding.declare(cast, DeclaredType.of(domain.oid(), domain.collation()));
             return new Domains(binding).checked(value, domain);
         }
         return value;
@@ -276,18 +279,15 @@ public final class ExpressionBinder {
     }
 
     private Expr collate(Expression.Collate collate) {
-        requireKnown(collate.collation(), collate.position());
         Expr value = bind(collate.operand());
-        binding.declare(collate, binding.declaredType(collate.operand()));
+        Collation collation = new Derivations(binding).named(collate.collation(), value.type());
+        DeclaredType declared = binding.declaredType(collate.operand());
+        binding.declare(
+                collate,
+                collation == null
+                        ? declared
+                        : declared.withCollation(Derivation.explicit(collation)));
         return value;
-    }
-
-    /// All text is compared by its bytes.
-    static void requireKnown(QualifiedName collation, int position) {
-        String name = collation.last();
-        if (!name.equals("C") && !name.equals("POSIX") && !name.equals("default")) {
-            throw Errors.unsupported("COLLATE \"" + name + "\"", position);
-        }
     }
 
     private Expr column(Expression.ColumnReference reference) {

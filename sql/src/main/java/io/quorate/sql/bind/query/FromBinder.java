@@ -401,7 +401,7 @@ public final class FromBinder {
                             column instanceof ColumnDescriptor described
                                     ? described.id()
                                     : columns.size() + 1,
-                            declaredOf(column)));
+                            DeclaredType.of(column)));
         }
         TableDescriptor table = relation instanceof TableDescriptor itself ? itself : null;
         boolean keyed = withKey && table != null;
@@ -422,11 +422,6 @@ public final class FromBinder {
                         .map(each -> each.withHidden(hidden).withRowType(rowTypeOf(relation)))
                         .toList(),
                 item.columns());
-    }
-
-    private static DeclaredType declaredOf(RelationColumn column) {
-        return DeclaredType.ofDomain(
-                column instanceof ColumnDescriptor stored ? stored.domain() : 0);
     }
 
     /// Of relations, only permanent tables have a type in the catalog.
@@ -535,7 +530,7 @@ public final class FromBinder {
                             column.columnNumber(),
                             name.isEmpty() ? null : name,
                             null,
-                            column.declared()));
+                            column.declared().ofColumn()));
         }
         List<Scope.Table> tables =
                 name.isEmpty()

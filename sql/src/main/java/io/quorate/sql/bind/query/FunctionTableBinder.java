@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.bind.query.FromBinder.Item;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OutputNames;
 import io.quorate.sql.bind.resolve.TypeBinder;
@@ -18,16 +19,20 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.Derivation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -66,6 +71,7 @@ final class FunctionTableBinder {
             binding.record(found -> found.firstColumn(written(function), columns.size()));
             if (BoundSql.read(function.call()) instanceof BoundSql.Expansion expansion) {
                 addStored(
+                        binding.context().schema(),
                         Check.present(
                                 binding.source(expansion.source()),
                                 "the range table has the entry"),
@@ -81,8 +87,8 @@ final class FunctionTableBinder {
             List<RowTypes.Field> fields = RowTypes.fieldsOf(call.type());
             if (fields != null) {
                 values.addAll(FieldAccess.all(row, fields));
-                fields.forEach(
-                        field -> columns.add(OutputColumn.computed(field.name(), field.type())));
+                columns.addAll(
+                        DeclaredType.PLAIN.fieldsOf(call.type(), binding.context().schema()));
                 continue;
             }
             String name =
@@ -90,7 +96,10 @@ final class FunctionTableBinder {
                             ? alias.name().text()
                             : OutputNames.of(function.call());
             values.add(row);
-            columns.add(OutputColumn.computed(resultName(call, name), call.type()));
+            Derivation collation = binding.declaredType(function.call()).collation();
+            columns.add(
+                    OutputColumn.computed(resultName(call, name), call.type())
+                            .withDeclared(DeclaredType.PLAIN.withCollation(collation)));
         }
         if (table.ordinality()) {
             refuseDefinitions(table);
@@ -133,15 +142,24 @@ final class FunctionTableBinder {
 
     /// Adds the attributes that a composite result had when the query was stored; NULL for dropped ones.
     private static void addStored(
-            StoredQuery.Source source, Expr row, List<Expr> values, List<OutputColumn> columns) {
+            Schema schema,
+            StoredQuery.Source source,
+            Expr row,
+            List<Expr> values,
+            List<OutputColumn> columns) {
         int[] positions = Sources.positions(source, row.type());
+        List<OutputColumn> fields = DeclaredType.PLAIN.fieldsOf(row.type(), schema);
         for (int i = 0; i < positions.length; i++) {
             values.add(
                     positions[i] < 0
                             ? Expr.Constant.nullOf(SqlType.TEXT)
                             : FieldAccess.of(row, row.type().fields().get(positions[i]).name(), 0));
             columns.add(
-                    OutputColumn.computed(source.columns().get(i).name(), values.getLast().type()));
+                    OutputColumn.computed(source.columns().get(i).name(), values.getLast().type())
+                            .withDeclared(
+                                    positions[i] < 0
+                                            ? DeclaredType.PLAIN
+                                            : fields.get(positions[i]).declared()));
         }
     }
 
@@ -193,21 +211,26 @@ final class FunctionTableBinder {
             List<OutputColumn> columns) {
         List<RowTypes.Field> fields = new ArrayList<>();
         for (TableExpression.ColumnType column : definitions) {
-            if (column.collation() != null) {
-                ExpressionBinder.requireKnown(column.collation(), column.position());
-            }
+
             fields.add(new RowTypes.Field(column.name().text(), expressions.type(column.type())));
         }
         List<Expr> defined = FieldAccess.defined(row, fields);
         for (int i = 0; i < fields.size(); i++) {
             OutputColumn column = OutputColumn.computed(fields.get(i).name(), fields.get(i).type());
+            QualifiedName written = definitions.get(i).collation();
+            Collation collation =
+                    written == null ? null : new Derivations(binding).named(written, column.type());
             if (TypeBinder.made(definitions.get(i).type(), binding.context())
                     instanceof DomainType domain) {
                 values.add(new Domains(binding).checked(defined.get(i), domain));
-                columns.add(column.withDeclared(DeclaredType.ofDomain(domain.oid())));
+                columns.add(
+                        column.withDeclared(
+                                DeclaredType.of(
+                                        domain.oid(),
+                                        collation == null ? domain.collation() : collation)));
             } else {
                 values.add(defined.get(i));
-                columns.add(column);
+                columns.add(column.withDeclared(DeclaredType.of(0, collation)));
             }
         }
     }

@@ -123,7 +123,12 @@ final class JoinBinder {
         SqlType type = common.withTypmod(CommonType.typmod(types, common));
         Expr first = coercer.toCommon(left.expr(), type, "JOIN/USING", position);
         Expr second = coercer.toCommon(right.expr(), type, "JOIN/USING", position);
-        DeclaredType declared = DeclaredType.common(List.of(left.declared(), right.declared()));
+        DeclaredType both = DeclaredType.common(List.of(left.declared(), right.declared()));
+        DeclaredType declared =
+                kind == JoinKind.FULL
+                        ? both.ofColumn()
+                        : both.withCollation(
+                                (kind == JoinKind.RIGHT ? right : left).declared().collation());
         return switch (kind) {
             case INNER, LEFT, SEMI, ANTI ->
                     new Scope.Column(

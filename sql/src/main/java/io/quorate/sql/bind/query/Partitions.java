@@ -36,7 +36,7 @@ public final class Partitions {
                     new Target.Seen(
                             column.name(),
                             new Expr.ColumnRef(slot, column.type()),
-                            DeclaredType.ofDomain(column.domain())));
+                            DeclaredType.of(column)));
         }
         return new Target(table, part, columns, List.of(fits), List.of(fits), 0, false, null);
     }

@@ -10,6 +10,8 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollatedSort;
+import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.Sorting;
@@ -81,9 +83,7 @@ public final class QueryBinder {
         Scope scope = around.scope();
         Closure closure = new Closure(scope, around.place());
         BoundRel bound = bind(query, Scope.empty(closure, scope.commonTables()), true);
-        if (bound.columns().size() == 1) {
-            binding.declare(query, bound.columns().getFirst().declared());
-        }
+        declare(query, bound.columns());
         List<Expr> arguments = closure.argumentsOf(bound.rel());
         return new Expr.Subquery(
                 kind,
@@ -93,6 +93,16 @@ public final class QueryBinder {
                 arguments,
                 type,
                 initPlan(bound.rel(), arguments));
+    }
+
+    /// A subquery has the declared type of its only column, or else that of a record of them.
+    private void declare(Query query, List<OutputColumn> columns) {
+        List<OutputColumn> seen =
+                columns.stream()
+                        .map(column -> column.withDeclared(column.declared().ofColumn()))
+                        .toList();
+        binding.declare(
+                query, seen.size() == 1 ? seen.getFirst().declared() : DeclaredType.ofRecord(seen));
     }
 
     private int initPlan(Rel query, List<Expr> arguments) {
@@ -132,6 +142,7 @@ public final class QueryBinder {
         Closure closure = new Closure(scope, around.place());
         BoundRel bound = bind(query, Scope.empty(closure, scope.commonTables()), true);
         requireWidth(bound.columns().size(), left.size(), position);
+        declare(query, bound.columns());
         OperatorBinder operators = new OperatorBinder(binding, coercer);
         List<Callee> comparisons = new ArrayList<>();
         List<Expr> operands = new ArrayList<>();
@@ -213,7 +224,10 @@ public final class QueryBinder {
                             expanded.stream()
                                     .map(row -> binding.declaredType(row.elements().get(column)))
                                     .toList());
-            columns.add(OutputColumn.computed("column" + (i + 1), type).withDeclared(declared));
+            new Derivations(binding).requireOneExplicit(declared.collation(), values.position());
+            columns.add(
+                    OutputColumn.computed("column" + (i + 1), type)
+                            .withDeclared(declared.ofColumn()));
             for (int r = 0; r < rows.size(); r++) {
                 List<Expr> row = new ArrayList<>(rows.get(r));
                 Expression written = expanded.get(r).elements().get(i);
@@ -279,9 +293,14 @@ public final class QueryBinder {
                                 List.of(
                                         before.get(i).declared(),
                                         right.columns().get(i).declared()));
+                Derivations derivations = new Derivations(binding);
+                derivations.requireOneExplicit(declared.collation(), position);
+                if (!operation.all() || operation.kind() != Query.SetKind.UNION) {
+                    derivations.requireNoConflict(declared.collation(), position);
+                }
                 columns.add(
                         OutputColumn.computed(before.get(i).name(), types.get(i))
-                                .withDeclared(declared));
+                                .withDeclared(declared.ofColumn()));
             }
         }
         return new BoundRel(balanced(run, branches), columns);
@@ -350,7 +369,7 @@ public final class QueryBinder {
         if (query.orderBy().isEmpty()) {
             return body;
         }
-        List<SortKey> keys = new ArrayList<>();
+        CollatedSort sort = new CollatedSort(binding, body.rel(), body.columns().size());
         for (SortItem item : query.orderBy()) {
             int slot = Selection.outputSlot(item.expression(), body.columns(), "ORDER BY");
             if (slot < 0) {
@@ -371,14 +390,21 @@ public final class QueryBinder {
                                         + " functions.");
             }
             Sorting.requireOrder(body.columns().get(slot).type(), item.expression().position());
-            keys.add(
+            sort.add(
                     new SortKey(
                             slot,
                             body.columns().get(slot).type(),
                             Sorting.isDescending(item),
-                            Sorting.isNullsFirst(item)));
+                            Sorting.isNullsFirst(item)),
+                    body.columns().get(slot).declared(),
+                    item.expression().position());
         }
-        return new BoundRel(new Rel.Sort(body.rel(), keys), body.columns());
+        Rel sorted = sort.sorted();
+        return new BoundRel(
+                sort.addsColumns()
+                        ? new Rel.Project(sorted, BoundRel.references(body.rel()))
+                        : sorted,
+                body.columns());
     }
 
     private Rel limited(Rel rel, Query query, Scope scope) {

@@ -35,6 +35,21 @@ final class RowBinder {
     Expr constructor(Compound.Row row) {
         List<Expression> elements = expanded(row).elements();
         List<Expr> values = expressions.bindAll(elements);
+        declare(row, elements, values);
+        return new Expr.Row(values);
+    }
+
+    /// The elements of a row that is compared with another, one by one.
+    List<Expr> operands(Compound.Row row) {
+        List<Expression> elements = expanded(row).elements();
+        List<Expr> values = expressions.bindAll(elements);
+        if (binding.hasCollations()) {
+            declare(row, elements, values);
+        }
+        return values;
+    }
+
+    private void declare(Compound.Row row, List<Expression> elements, List<Expr> values) {
         List<OutputColumn> fields = new ArrayList<>();
         for (int i = 0; i < values.size(); i++) {
             Expr value = values.get(i);
@@ -45,7 +60,6 @@ final class RowBinder {
                             .withDeclared(binding.declaredType(elements.get(i))));
         }
         binding.declare(row, DeclaredType.ofRecord(fields));
-        return new Expr.Row(values);
     }
 
     /// Queries are stored with their rows expanded. A `t.*` that is left in one comes from an older release,
@@ -97,7 +111,11 @@ final class RowBinder {
             return;
         }
         for (OutputColumn field :
-                fieldsOf(expressions.bind(record), binding.declaredType(record), position)) {
+                fieldsOf(
+                        expressions.bind(record),
+                        binding.declaredType(record),
+                        binding,
+                        position)) {
             List<Accessor> toField = new ArrayList<>(path);
             toField.add(new Accessor.Field(field.name(), position));
             elements.add(new Expression.Indirection(access.base(), toField, position));
@@ -105,14 +123,9 @@ final class RowBinder {
     }
 
     /// 42809 for a value that is no record, or one whose fields are not known.
-    static List<OutputColumn> fieldsOf(Expr record, DeclaredType declared, int position) {
-        List<RowTypes.Field> fields = RowTypes.fieldsOf(record.type());
-        if (fields != null) {
-            return fields.stream()
-                    .map(field -> OutputColumn.computed(field.name(), field.type()))
-                    .toList();
-        }
-        if (declared.fields().isEmpty()) {
+    static List<OutputColumn> fieldsOf(
+            Expr record, DeclaredType declared, Binding binding, int position) {
+        if (RowTypes.fieldsOf(record.type()) == null && declared.fields().isEmpty()) {
             throw Errors.error(
                     ErrorCode.WRONG_OBJECT_TYPE,
                     record.type().sameTypeAs(SqlType.RECORD)
@@ -120,7 +133,7 @@ final class RowBinder {
                             : "type " + record.type().format() + " is not composite",
                     position);
         }
-        return declared.fields();
+        return declared.fieldsOf(record.type(), binding.context().schema());
     }
 
     /// `t.*` where one value is wanted is the row as a whole.
@@ -212,11 +225,15 @@ final class RowBinder {
             int steps = 1;
             if (rest.getFirst() instanceof Accessor.Field field) {
                 String name = nameOf(field, value.type());
+                List<OutputColumn> fields =
+                        declared.fields().isEmpty()
+                                ? declared.fieldsOf(value.type(), binding.context().schema())
+                                : declared.fields();
                 value = FieldAccess.of(value, declared, name, field.position());
                 declared =
-                        declared.fields().stream()
+                        fields.stream()
                                 .filter(each -> each.name().equals(name))
-                                .map(OutputColumn::declared)
+                                .map(each -> each.declared().ofColumn())
                                 .findFirst()
                                 .orElse(DeclaredType.PLAIN);
             } else {
@@ -224,7 +241,7 @@ final class RowBinder {
                 value =
                         new SubscriptBinder(expressions, coercer)
                                 .bind(value, rest.subList(0, steps), indirection.base().position());
-                declared = DeclaredType.PLAIN;
+                declared = DeclaredType.PLAIN.withCollation(declared.collation());
             }
             rest = rest.subList(steps, rest.size());
         }

@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
@@ -9,6 +10,8 @@ import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.bind.query.Selection.Output;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollatedSort;
+import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.GroupingElements;
 import io.quorate.sql.bind.resolve.Sorting;
 import io.quorate.sql.bind.scope.Binding;
@@ -212,6 +215,11 @@ final class SelectBinder {
 
         Expr key = coercer.settled(bound, position);
         Sorting.requireEquality(key.type(), place);
+        DeclaredType declared =
+                number >= 0
+                        ? outputs.get(number).column().declared()
+                        : binding.declaredType(expression);
+        new Derivations(binding).requireNoConflict(declared.collation(), place);
         return key;
     }
 
@@ -267,6 +275,26 @@ final class SelectBinder {
         Expr key = coercer.settled(expressions(scope, Place.ORDER_BY).bind(expression), position);
         // A key that repeats an output is that output, also when it is volatile.
         return outputs.stream().map(Output::expr).filter(key::equals).findFirst().orElse(key);
+    }
+
+    /// @param keys those of ORDER BY, then those that only DISTINCT ON needs
+
+    private CollatedSort sort(
+            Rel rel, int width, List<SortKey> keys, Query query, List<OutputColumn> columns) {
+        CollatedSort sort = new CollatedSort(binding, rel, width);
+        for (int i = 0; i < keys.size(); i++) {
+            if (i >= query.orderBy().size()) {
+                sort.add(keys.get(i), DeclaredType.PLAIN, query.position());
+                continue;
+            }
+            Expression written = query.orderBy().get(i).expression();
+            int slot = Selection.outputSlot(written, columns, "ORDER BY");
+            sort.add(
+                    keys.get(i),
+                    slot >= 0 ? columns.get(slot).declared() : binding.declaredType(written),
+                    written.position());
+        }
+        return sort;
     }
 
     /// All of the block's expressions but HAVING, which stands below the windows.
@@ -350,25 +378,28 @@ final class SelectBinder {
             for (int i = 0; i < visible; i++) {
                 Output output = block.outputs().get(i);
                 Sorting.requireEquality(output.expr().type(), output.position());
+                new Derivations(binding)
+                        .requireNoConflict(
+                                output.column().declared().collation(), output.position());
                 all.add(i);
             }
             rel = new Rel.Distinct(rel, all);
         }
-        if (!keys.isEmpty()) {
-            rel = new Rel.Sort(rel, keys);
-        }
+        List<OutputColumn> columns = block.outputs().stream().map(Output::column).toList();
+        CollatedSort sort = sort(rel, expressions.size(), keys, query, columns);
+        rel = sort.sorted();
         if (!distinctOn.isEmpty()) {
-            rel = new Rel.Distinct(rel, distinctOn);
+            rel = new Rel.Distinct(rel, distinctOn.stream().map(sort::slotOf).toList());
         }
         if (!targets.isEmpty()) {
             rel = new Rel.LockRows(rel, targets);
         }
         if (postponed != null) {
             rel = SetFunctions.project(rel, postponed);
-        } else if (expressions.size() > visible) {
+        } else if (expressions.size() > visible || sort.addsColumns()) {
             rel = new Rel.Project(rel, BoundRel.references(rel).subList(0, visible));
         }
-        List<OutputColumn> columns = block.outputs().stream().map(Output::column).toList();
+
         return new BoundRel(rel, columns);
     }
 

@@ -2,17 +2,20 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OutputNames;
+import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.type.RowTypes;
+import io.quorate.sql.type.collation.Derivation;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,13 +62,15 @@ public final class Selection {
         if (table != null) {
             return star(new Expression.Star(List.of(table.alias()), position), expressions);
         }
+        Binding binding = expressions.binding();
+        DeclaredType declared = binding.declaredType(written.base());
         if (value instanceof Expr.Row row) {
-            return columns(row, position);
+            return columns(
+                    row, declared.fieldsOf(row.type(), binding.context().schema()), position);
         }
+        List<OutputColumn> fields = RowBinder.fieldsOf(value, declared, binding, position);
         List<Output> outputs = new ArrayList<>();
-        for (OutputColumn field :
-                RowBinder.fieldsOf(
-                        value, expressions.binding().declaredType(written.base()), position)) {
+        for (OutputColumn field : fields) {
             outputs.add(
                     new Output(
                             FieldAccess.at(
@@ -78,12 +83,21 @@ public final class Selection {
         return outputs;
     }
 
-    private static List<Output> columns(Expr.Row row, int position) {
+    private static List<Output> columns(Expr.Row row, List<OutputColumn> fields, int position) {
         List<Output> outputs = new ArrayList<>();
         for (int i = 0; i < row.children().size(); i++) {
             Expr child = row.children().get(i);
             String name = row.names().isEmpty() ? "f" + (i + 1) : row.names().get(i);
-            outputs.add(new Output(child, OutputColumn.computed(name, child.type()), position));
+            DeclaredType declared =
+                    DeclaredType.PLAIN.withCollation(
+                            fields.isEmpty()
+                                    ? Derivation.DEFAULT
+                                    : fields.get(i).declared().collation().ofColumn());
+            outputs.add(
+                    new Output(
+                            child,
+                            OutputColumn.computed(name, child.type()).withDeclared(declared),
+                            position));
         }
         return outputs;
     }

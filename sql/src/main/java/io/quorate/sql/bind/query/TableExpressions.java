@@ -3,6 +3,7 @@ package io.quorate.sql.bind.query;
 import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.CollatedValue;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.algebra.Rel;
@@ -157,11 +158,11 @@ public final class TableExpressions {
         return condition;
     }
 
-    /// A stored partition key, over the table's row. Like a constraint, it needs no privilege.
-    public Expr ofPartitionKey(String sql, TableDescriptor table) {
+    /// A stored partition key or index expression, over the table's row. Like a constraint, it needs no privilege.
+    public CollatedValue ofPartitionKey(String sql, TableDescriptor table) {
         Expression key = Parser.parseExpression(sql);
-        return coercer.settled(
-                new ExpressionBinder(binding, scopeOf(table), Place.CHECK).bind(key),
-                key.position());
+        Expr value = new ExpressionBinder(binding, scopeOf(table), Place.CHECK).bind(key);
+        return new CollatedValue(
+                coercer.settled(value, key.position()), binding.declaredType(key).collation());
     }
 }

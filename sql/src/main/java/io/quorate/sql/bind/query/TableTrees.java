@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.CollatedValue;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
@@ -43,7 +44,7 @@ public final class TableTrees {
     private final TableDescriptor root;
     private final List<Member> members = new ArrayList<>();
     private final List<String> keyTexts = new ArrayList<>();
-    private final List<Expr> keys = new ArrayList<>();
+    private final List<CollatedValue> keys = new ArrayList<>();
 
     /// Of the root's row, by name and type.
     private final Map<List<Object>, Integer> slots = new HashMap<>();
@@ -75,7 +76,7 @@ public final class TableTrees {
                 .filter(IndexDescriptor::isDistinct)
                 .forEach(index -> indexes.put(index.oid(), index));
         TableTree.Node top = trees.node(table, indexes);
-        return new TableTree(table, top, trees.members, trees.keys);
+        return new TableTree(table, top, trees.members, CollatedValue.values(trees.keys));
     }
 
     private TableTree inheritors(boolean wholeRows) {
@@ -132,10 +133,7 @@ public final class TableTrees {
         List<TableDescriptor> partitions = schema.childrenOf(table);
         List<Bound> bounds = partitions.stream().map(TableTrees::boundOf).toList();
         PartitionMap map =
-                new PartitionMap(
-                        key.strategy(),
-                        numbers.stream().map(number -> keys.get(number).type()).toList(),
-                        bounds);
+                CollatedValue.map(key.strategy(), numbers.stream().map(keys::get).toList(), bounds);
         Map<Integer, TableTree.Node> nodes = new TreeMap<>();
         for (int number : map.inOrder(bounds)) {
             Map<Long, IndexDescriptor> copies = new TreeMap<>();
@@ -173,17 +171,16 @@ public final class TableTrees {
             Inheritance.Key key =
                     Check.present(
                             parent.inheritance().key(), "the parent of a partition has a key");
-            List<Expr> values =
+            List<CollatedValue> keys =
                     key.keys().stream().map(sql -> expressions.ofPartitionKey(sql, table)).toList();
+            List<Expr> values = CollatedValue.values(keys);
 
             Bound own = boundOf(lineage.get(level - 1));
             List<Bound> bounds =
                     own instanceof Bound.Default
                             ? schema.childrenOf(parent).stream().map(TableTrees::boundOf).toList()
                             : List.of(own);
-            PartitionMap map =
-                    new PartitionMap(
-                            key.strategy(), values.stream().map(Expr::type).toList(), bounds);
+            PartitionMap map = CollatedValue.map(key.strategy(), keys, bounds);
             int number = bounds.indexOf(own);
             checks.add(
                     new BoundCheck(

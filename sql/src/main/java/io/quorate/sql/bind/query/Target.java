@@ -96,7 +96,7 @@ public record Target(
                     new Seen(
                             column.name(),
                             new Expr.ColumnRef(columns.size(), column.type()),
-                            DeclaredType.ofDomain(column.domain())));
+                            DeclaredType.of(column)));
         }
         return new Target(table, table, columns, List.of(), List.of(), 0, false, tree);
     }

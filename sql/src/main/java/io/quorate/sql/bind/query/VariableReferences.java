@@ -107,7 +107,10 @@ final class VariableReferences {
         List<Scope.Column> fields = new ArrayList<>();
         for (OutputColumn field :
                 RowBinder.fieldsOf(
-                        Expr.Constant.nullOf(record.type()), record.declared(), star.position())) {
+                        Expr.Constant.nullOf(record.type()),
+                        record.declared(),
+                        binding,
+                        star.position())) {
             fields.add(
                     columnOf(
                             field.name(),
@@ -157,7 +160,7 @@ final class VariableReferences {
                 0,
                 null,
                 null,
-                variable.declared());
+                variable.declared().ofColumn());
     }
 
     private static QuorateException ambiguous(String name, int position) {

@@ -6,7 +6,9 @@ import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.WindowFrame;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.Sorting;
+import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.parse.ast.Expression;
@@ -82,9 +84,14 @@ final class Windows {
             Expr key = coercer.settled(inside.bind(item.expression()), position);
             Selection.refuseSets(List.of(List.of(key)), "window definitions", position);
             Sorting.requireOrder(key.type(), position);
+            Binding binding = expressions.binding();
             order.add(
                     new AggregateCall.Order(
-                            key, Sorting.isDescending(item), Sorting.isNullsFirst(item)));
+                            new CollationBinder(binding)
+                                    .sortKey(
+                                            key, binding.declaredType(item.expression()), position),
+                            Sorting.isDescending(item),
+                            Sorting.isNullsFirst(item)));
         }
         if (base != null && baseName != null) {
             refuseOverrides(baseName.text(), base, written, over);

@@ -4,6 +4,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.resolve.Coercer;
@@ -23,6 +24,7 @@ import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.routine.SqlBodies;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -147,9 +149,14 @@ public final class Inlining {
         List<RoutineDescriptor.Parameter> inputs = routine.inputs();
         for (int i = 0; i < inputs.size(); i++) {
             Expr value = new Expr.ColumnRef(i, call.callee().argumentTypes().get(i));
-            columns.add(new Scope.Column("$" + (i + 1), value, 0, 0, null));
+            DeclaredType declared =
+                    DeclaredType.of(
+                            0,
+                            Collation.appliesTo(value.type()) ? call.callee().collation() : null);
+            columns.add(new Scope.Column("$" + (i + 1), value, 0, 0, null, null, declared));
             if (!inputs.get(i).name().isEmpty()) {
-                columns.add(new Scope.Column(inputs.get(i).name(), value, 0, 0, null));
+                columns.add(
+                        new Scope.Column(inputs.get(i).name(), value, 0, 0, null, null, declared));
             }
         }
         return new Scope(new Closure(), List.of(), columns, List.of());

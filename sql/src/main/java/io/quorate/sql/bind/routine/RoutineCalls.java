@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.ParentRows;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
@@ -35,6 +36,8 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.Derivation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -318,9 +321,15 @@ public final class RoutineCalls {
         Signature signature =
                 new Signature(
                         List.copyOf(types),
-                        RoutineTypes.result(routine, schema, actual).withTypmod(-1));
-        if (schema.domain(routine.typeOid()) != null) {
-            binding.declare(call, DeclaredType.ofDomain(routine.typeOid()));
+                        RoutineTypes.result(routine, schema, actual).withTypmod(-1),
+                        collationOf(parameters, match, written));
+        TypeDescriptor.DomainType result = schema.domain(routine.typeOid());
+        if (result != null) {
+            boolean derives = types.stream().anyMatch(Collation::appliesTo);
+            binding.declare(
+                    call,
+                    DeclaredType.of(
+                            result.oid(), derives ? signature.collation() : result.collation()));
         }
         return new Found(
                 routine,
@@ -328,6 +337,27 @@ public final class RoutineCalls {
                         ? UserAggregate.resolved(routine, steps, signature, actual, binding)
                         : function(routine, signature),
                 arguments);
+    }
+
+    /// What the arguments derive; null for the default, and if they conflict.
+    private @Nullable Collation collationOf(
+            List<Parameter> parameters, Overloads.Match match, WrittenArguments written) {
+        int[] places =
+                match.isExpanded()
+                        ? null
+                        : match.overload().parameters().places(written, parameters.size());
+        Derivation all = Derivation.DEFAULT;
+        for (int i = 0; i < call.arguments().size(); i++) {
+            TypeDescriptor.DomainType domain =
+                    places == null ? null : schema.domain(parameters.get(places[i]).typeOid());
+            all =
+                    all.and(
+                            Derivations.ofDomainValue(
+                                    Derivation.implicit(domain == null ? null : domain.collation()),
+                                    binding.declaredType(call.arguments().get(i).value())
+                                            .collation()));
+        }
+        return all.result();
     }
 
     /// In the order of the parameters.
@@ -391,7 +421,8 @@ public final class RoutineCalls {
                                 routine,
                                 new Signature(
                                         call.callee().argumentTypes(),
-                                        RoutineTypes.record(fields)))),
+                                        RoutineTypes.record(fields),
+                                        call.callee().collation()))),
                 call.children());
     }
 }

@@ -75,7 +75,7 @@ public final class TransitionTables {
             values.add(FieldAccess.of(new Expr.ColumnRef(0, type), column.name(), name.position()));
             columns.add(
                     OutputColumn.computed(column.name(), column.type())
-                            .withDeclared(DeclaredType.ofDomain(column.domain())));
+                            .withDeclared(DeclaredType.of(column)));
         }
         return new BoundRel(
                 new Rel.Project(new Rel.TableFunction(name.last(), List.of(call), false), values),

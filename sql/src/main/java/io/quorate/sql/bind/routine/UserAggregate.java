@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.routine;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -13,6 +14,8 @@ import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.resolve.Calls;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.Arrays;
 import java.util.List;
@@ -64,21 +67,26 @@ final class UserAggregate implements Accumulator {
                 new Steps(
                         function(
                                 aggregation.transitionFunction(),
-                                new Signature(all, stateType),
+                                new Signature(all, stateType, signature.collation()),
                                 binding),
                         aggregation.finalFunction() == 0
                                 ? null
                                 : function(
                                         aggregation.finalFunction(),
-                                        new Signature(ofFinal, signature.resultType()),
+                                        new Signature(
+                                                ofFinal,
+                                                signature.resultType(),
+                                                signature.collation()),
                                         binding),
                         ofFinal.size(),
                         stateType,
                         aggregation.initial());
+        // The name tells calls under different locales apart.
+        IcuLocale locale = Collation.localeOf(signature.collation());
         AggregateFunction function =
                 new AggregateFunction(
                         (int) routine.oid(),
-                        RoutineCalls.qualifiedName(routine),
+                        RoutineCalls.qualifiedName(routine) + (locale == null ? "" : "@" + locale),
                         signature.argumentTypes(),
                         false,
                         signature.resultType(),
@@ -89,6 +97,7 @@ final class UserAggregate implements Accumulator {
 
     private static ResolvedFunction function(long oid, Signature signature, Binding binding) {
         if (binding.functions().byOid((int) oid) instanceof SqlFunction builtIn) {
+            CollationBinder.refuseOrderFunction(builtIn.name(), signature.collation(), 0);
             return new ResolvedFunction(
                     builtIn,
                     signature.argumentTypes(),

@@ -58,6 +58,7 @@ public final class Binding {
     private long writtenExpressions;
     private long expressions;
     private boolean exposesRowKeys;
+    private boolean hasCollations;
     private boolean readsOlderText;
     private boolean bindsNewDefinition;
 
@@ -355,7 +356,13 @@ public final class Binding {
     public void declare(Node node, DeclaredType type) {
         if (!type.equals(DeclaredType.PLAIN)) {
             declared.put(node, type);
+            hasCollations = hasCollations || type.hasCollations();
         }
+    }
+
+    /// False while every expression so far has the default collation.
+    public boolean hasCollations() {
+        return hasCollations;
     }
 
     /// Of a node that has been bound.

@@ -93,6 +93,10 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
                         before.routines(),
                         after.routines(),
                         routine -> encoded(RoutineCodec.write(routine)))
+                + growth(
+                        before.collations(),
+                        after.collations(),
+                        collation -> encoded(CollationCodec.write(collation)))
                 + growth(before.roles(), after.roles(), role -> encoded(RoleCodec.write(role)))
                 + growth(before.rights(), after.rights(), CatalogSize::of)
                 + growth(

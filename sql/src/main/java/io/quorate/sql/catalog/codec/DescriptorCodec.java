@@ -245,7 +245,7 @@ public final class DescriptorCodec {
                 (column, to) -> {
                     to.putString(column.name());
                     writeType(column.type(), to);
-                    to.putBoolean(column.updatable());
+                    CollationCodec.writeFlagged(column.updatable() ? 1 : 0, column.collation(), to);
                 });
         StoredQueryCodec.write(view.query(), out);
         out.putByte(
@@ -270,19 +270,23 @@ public final class DescriptorCodec {
                 in.getVarLong(),
                 in.getString(),
                 in.getString(),
-                readList(
-                        in,
-                        each ->
-                                new ViewColumn(
-                                        each.getString(),
-                                        readType(each),
-                                        version >= UPDATABLE_SINCE && each.getBoolean())),
+                readList(in, each -> readViewColumn(each, version)),
                 StoredQueryCodec.read(in, version),
                 version < UPDATABLE_SINCE ? CheckOption.NONE : readCheckOption(in),
                 version >= UPDATABLE_SINCE && in.getBoolean(),
                 version >= VIEW_SECURITY_SINCE && in.getBoolean(),
                 version >= VIEW_SECURITY_SINCE && in.getBoolean(),
                 version >= WITH_TRIGGERS ? TriggerCodec.read(in) : List.of());
+    }
+
+    private static ViewColumn readViewColumn(ByteReader in, int version) {
+        String name = in.getString();
+        SqlType type = readType(in);
+        if (version < UPDATABLE_SINCE) {
+            return new ViewColumn(name, type, false);
+        }
+        CollationCodec.Flagged updatable = CollationCodec.readFlagged(in);
+        return new ViewColumn(name, type, updatable.value() != 0, updatable.collation());
     }
 
     private static CheckOption readCheckOption(ByteReader in) {
@@ -378,7 +382,7 @@ public final class DescriptorCodec {
         out.putVarInt(column.id());
         out.putString(column.name());
         writeType(column.type(), out);
-        out.putBoolean(column.notNull());
+        CollationCodec.writeFlagged(column.notNull() ? 1 : 0, column.collation(), out);
         writeOptional(
                 column.defaultSql() == null ? null : ByteSlice.utf8(column.defaultSql()), out);
         out.putByte(
@@ -402,7 +406,7 @@ public final class DescriptorCodec {
         int id = in.getVarInt();
         String name = in.getString();
         SqlType type = readType(in);
-        boolean notNull = in.getBoolean();
+        CollationCodec.Flagged notNull = CollationCodec.readFlagged(in);
         ByteSlice defaultSql = readOptional(in);
         int identityCode = in.getByte();
         Identity identity =
@@ -419,13 +423,14 @@ public final class DescriptorCodec {
                 id,
                 name,
                 type,
-                notNull,
+                notNull.value() != 0,
                 defaultSql == null ? null : expression(defaultSql.toUtf8(), version),
                 identity,
                 missing,
                 domain,
                 generation,
-                version >= DIMENSIONS_SINCE ? in.getVarInt() : type.isArray() ? 1 : 0);
+                version >= DIMENSIONS_SINCE ? in.getVarInt() : type.isArray() ? 1 : 0,
+                notNull.collation());
     }
 
     private static Generation readGeneration(ByteReader in) {
@@ -453,7 +458,9 @@ public final class DescriptorCodec {
         out.putVarLong(index.storage());
         writeDeferral(index.deferral(), out);
         writeList(index.includedIds(), out, (id, to) -> to.putVarInt(id));
-        index.orders().forEach(order -> out.putByte(order.options()));
+        index.orders()
+                .forEach(order ->
+                        CollationCodec.writeFlagged(order.options(), order.collation(), out));
         out.putByte(
                 switch (index.state()) {
                     case VALID -> 0;
@@ -511,12 +518,14 @@ public final class DescriptorCodec {
     private static List<ColumnOrder> readOrders(ByteReader in, int version, int count) {
         List<ColumnOrder> orders = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            orders.add(
-                    version < ORDERS_SINCE
-                            ? ColumnOrder.ASCENDING
-                            : ColumnOrder.ofOptions(in.getByte()));
+            orders.add(version < ORDERS_SINCE ? ColumnOrder.ASCENDING : readOrder(in));
         }
         return orders;
+    }
+
+    private static ColumnOrder readOrder(ByteReader in) {
+        CollationCodec.Flagged options = CollationCodec.readFlagged(in);
+        return ColumnOrder.ofOptions(options.value()).withCollation(options.collation());
     }
 
     static void writeCheck(CheckDescriptor check, ByteWriter out) {

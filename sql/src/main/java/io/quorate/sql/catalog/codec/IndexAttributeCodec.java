@@ -10,11 +10,16 @@ import java.util.List;
 /// An index attribute as a tag and its fields. An unknown tag is an error: no attribute is safe to ignore.
 final class IndexAttributeCodec {
     private static final int INVERTED = 1;
+    private static final int ICU_VERSION = 3;
 
     private IndexAttributeCodec() {}
 
     static void write(IndexAttribute attribute, ByteWriter out) {
         switch (attribute) {
+            case IndexAttribute.IcuVersion icu -> {
+                out.putByte(ICU_VERSION);
+                out.putString(icu.version());
+            }
             case IndexAttribute.Inverted inverted -> {
                 out.putByte(INVERTED);
                 out.putString(inverted.method());
@@ -32,6 +37,7 @@ final class IndexAttributeCodec {
                             in.getString(),
                             DescriptorCodec.readList(in, IndexAttributeCodec::readClass),
                             readStrings(in));
+            case ICU_VERSION -> new IndexAttribute.IcuVersion(in.getString());
             default -> throw new CorruptBytes("index attribute " + tag);
         };
     }

@@ -47,7 +47,7 @@ public final class TypeCodec {
             }
             case DomainType made -> {
                 DescriptorCodec.writeType(made.type(), out);
-                out.putBoolean(made.notNull());
+                CollationCodec.writeFlagged(made.notNull() ? 1 : 0, made.collation(), out);
                 String defaultSql = made.defaultSql();
                 DescriptorCodec.writeOptional(
                         defaultSql == null ? null : ByteSlice.utf8(defaultSql), out);
@@ -87,7 +87,7 @@ public final class TypeCodec {
                             in.getVarLong());
             case DOMAIN, NESTED_DOMAIN -> {
                 SqlType type = DescriptorCodec.readType(in);
-                boolean notNull = in.getBoolean();
+                CollationCodec.Flagged notNull = CollationCodec.readFlagged(in);
                 ByteSlice defaultSql = DescriptorCodec.readOptional(in);
                 List<CheckDescriptor> checks =
                         DescriptorCodec.readList(
@@ -98,12 +98,13 @@ public final class TypeCodec {
                         schema,
                         name,
                         type,
-                        notNull,
+                        notNull.value() != 0,
                         defaultSql == null
                                 ? null
                                 : DescriptorCodec.expression(defaultSql.toUtf8(), version),
                         checks,
-                        kind == DOMAIN ? 0 : in.getVarLong());
+                        kind == DOMAIN ? 0 : in.getVarLong(),
+                        notNull.collation());
             }
             default -> throw new CorruptBytes("a type of kind " + kind);
         };

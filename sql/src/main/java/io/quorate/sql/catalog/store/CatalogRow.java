@@ -18,6 +18,7 @@ enum CatalogRow {
     COMMENTS("mc"),
     RIGHTS("mg"),
     NAMESPACES("mn"),
+    COLLATIONS("mo"),
     ROLES("mr"),
     SEQUENCES("ms"),
     TABLES("mt"),

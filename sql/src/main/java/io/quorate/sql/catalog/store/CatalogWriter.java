@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -15,6 +16,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.codec.CollationCodec;
 import io.quorate.sql.catalog.codec.DatabaseCodec;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.codec.RoleCodec;
@@ -69,6 +71,7 @@ public final class CatalogWriter {
         objects.sequences().values().forEach(this::put);
         objects.views().values().forEach(this::put);
         objects.routines().values().forEach(this::put);
+        objects.collations().values().forEach(this::put);
         objects.rights().values().forEach(this::put);
         objects.comments().forEach(this::putComment);
     }
@@ -119,6 +122,14 @@ public final class CatalogWriter {
 
     public void remove(RoutineDescriptor routine) {
         write(CatalogRow.ROUTINES.key(routine.oid()), null);
+    }
+
+    public void put(CollationDescriptor collation) {
+        write(CatalogRow.COLLATIONS.key(collation.oid()), CollationCodec.write(collation));
+    }
+
+    public void remove(CollationDescriptor collation) {
+        write(CatalogRow.COLLATIONS.key(collation.oid()), null);
     }
 
     public void put(RoleDescriptor role) {

@@ -2,6 +2,7 @@ package io.quorate.sql.catalog.store;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor;
@@ -12,6 +13,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.codec.CollationCodec;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.sql.catalog.codec.RoutineCodec;
@@ -29,6 +31,7 @@ final class StoredObjects {
     private PersistentTreeMap<Long, SequenceDescriptor> sequences;
     private PersistentTreeMap<Long, ViewDescriptor> views;
     private PersistentTreeMap<Long, RoutineDescriptor> routines;
+    private PersistentTreeMap<Long, CollationDescriptor> collations;
     private PersistentTreeMap<CommentTarget, String> comments;
     private PersistentTreeMap<Long, RoleDescriptor> roles;
     private PersistentTreeMap<Long, RightsDescriptor> rights;
@@ -46,6 +49,7 @@ final class StoredObjects {
         sequences = known.sequences();
         views = known.views();
         routines = known.routines();
+        collations = known.collations();
         comments = known.comments();
         roles = known.roles();
         rights = known.rights();
@@ -103,6 +107,14 @@ final class StoredObjects {
                             CatalogRow.ROUTINES.oid(key),
                             value,
                             RoutineCodec::read);
+        } else if (CatalogRow.COLLATIONS.has(key)) {
+            collations =
+                    set(
+                            collations,
+                            similar.collations(),
+                            CatalogRow.COLLATIONS.oid(key),
+                            value,
+                            CollationCodec::read);
         } else if (CatalogRow.ROLES.has(key)) {
             roles =
                     set(
@@ -145,6 +157,7 @@ final class StoredObjects {
                 .withSequences(sequences)
                 .withViews(views)
                 .withRoutines(routines)
+                .withCollations(collations)
                 .withComments(comments)
                 .withRoles(roles)
                 .withRights(rights);

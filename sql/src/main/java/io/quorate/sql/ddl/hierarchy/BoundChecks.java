@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl.hierarchy;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.CollatedValue;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.CheckDescriptor;
@@ -16,7 +17,6 @@ import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.optimize.range.CheckedPartitions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.partition.PartitionMap;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -61,8 +61,9 @@ final class BoundChecks {
         DefinitionBinder binder = session.definitions();
         Inheritance.Key key =
                 Check.present(parent.inheritance().key(), "the parent of a partition has a key");
-        List<Expr> keys =
-                key.keys().stream().map(sql -> binder.bindPartitionKey(sql, table)).toList();
+        List<CollatedValue> bound =
+                key.keys().stream().map(sql -> binder.bindKey(sql, table)).toList();
+        List<Expr> keys = CollatedValue.values(bound);
         List<Expr> checks = new ArrayList<>();
         for (Expr each : keys) {
             if (each instanceof Expr.ColumnRef column
@@ -76,10 +77,7 @@ final class BoundChecks {
                 checks.add(binder.bindCheck(check.expressionSql(), table));
             }
         }
-        return CheckedPartitions.of(
-                checks,
-                keys,
-                new PartitionMap(key.strategy(), keys.stream().map(Expr::type).toList(), bounds));
+        return CheckedPartitions.of(checks, keys, CollatedValue.map(key.strategy(), bound, bounds));
     }
 
     /// The constraint that keeps a partition within its range and list bounds once it is detached; null if it has no such

@@ -13,6 +13,7 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.type.collation.Collation;
 import java.util.Objects;
 
 /// What PostgreSQL requires of a table and its parent.
@@ -147,6 +148,12 @@ final class ParentRules {
         if (!own.hasTypeOf(column)) {
             throw unlike(
                     "child table \"%s\" has different type for column \"%s\""
+                            .formatted(child.name(), column.name()));
+        }
+        if (Collation.conflict(own.collation(), column.collation())) {
+            throw new QuorateException(
+                    ErrorCode.COLLATION_MISMATCH,
+                    "child table \"%s\" has different collation for column \"%s\""
                             .formatted(child.name(), column.name()));
         }
         if (column.isGenerated() && !own.isGenerated()) {

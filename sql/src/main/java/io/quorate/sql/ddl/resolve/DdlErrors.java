@@ -3,8 +3,6 @@ package io.quorate.sql.ddl.resolve;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.parse.ast.QualifiedName;
-import java.util.List;
 
 /// Errors that several kinds of DDL statements raise.
 public final class DdlErrors {
@@ -14,12 +12,6 @@ public final class DdlErrors {
         return new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED, clause + " is not supported yet")
                 .withPosition(position);
-    }
-
-    public static void refuseCollation(QualifiedName collation) {
-        if (!List.of("C", "POSIX", "default").contains(collation.last())) {
-            throw unsupported("COLLATE " + collation.last(), collation.position());
-        }
     }
 
     /// 3F000 where there is none of that name.

@@ -69,14 +69,15 @@ public final class UserTypes {
                         ErrorCode.DUPLICATE_COLUMN,
                         "column \"" + fieldName + "\" specified more than once");
             }
-            if (attribute.collation() != null) {
-                DdlErrors.refuseCollation(attribute.collation());
-            }
+
             if (TypeResolver.made(attribute.type(), schema, session.searchPath())
                     instanceof DomainType) {
                 throw DdlErrors.unsupported("an attribute of a domain", attribute.position());
             }
             SqlType type = TypeResolver.resolve(attribute.type(), schema, session.searchPath());
+            if (attribute.collation() != null) {
+                ColumnCollations.refuseLocale(attribute.collation(), type, session);
+            }
             fields.add(new SqlType.Field(fields.size() + 1, fieldName, type));
         }
         if (fields.isEmpty()) {
@@ -237,9 +238,7 @@ public final class UserTypes {
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
         String name = free(statement.name(), schemaName, schema);
-        if (statement.collation() != null) {
-            throw DdlErrors.unsupported("COLLATE on a domain", statement.position());
-        }
+
         TypeDescriptor below = TypeResolver.made(statement.type(), schema, session.searchPath());
         DomainType over = below instanceof DomainType domain ? domain : null;
         if (over != null) {
@@ -279,7 +278,8 @@ public final class UserTypes {
                         notNull,
                         defaultSql,
                         checks,
-                        over == null ? 0 : over.oid()));
+                        over == null ? 0 : over.oid(),
+                        ColumnCollations.of(statement.collation(), base, over, session)));
     }
 
     public static String checkName(

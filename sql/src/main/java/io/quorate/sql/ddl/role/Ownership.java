@@ -46,6 +46,7 @@ public final class Ownership {
                     "sequence",
                     "type",
                     TextSearchDescriptor.NOUN,
+                    "collation",
                     "schema");
 
     private Ownership() {}
@@ -85,7 +86,10 @@ public final class Ownership {
             if (role == null) {
                 throw Principal.refusal("the session's role may no longer create objects");
             }
-            List<Grant> grants = DefaultPrivileges.of(object, role, after);
+            List<Grant> grants =
+                    after.collation(object.oid()) != null
+                            ? null
+                            : DefaultPrivileges.of(object, role, after);
             if (owner != RoleDirectory.SUPERUSER || grants != null) {
                 changes.put(new RightsDescriptor(object.oid(), owner, grants));
             }
@@ -97,7 +101,7 @@ public final class Ownership {
         return switch (object.kind()) {
             case TABLE -> schema.relation(oid) != null;
             case SEQUENCE -> schema.sequence(oid) != null;
-            case TYPE -> schema.type(oid) != null;
+            case TYPE -> schema.type(oid) != null || schema.collation(oid) != null;
             case SCHEMA ->
                     schema.namespaces().stream().anyMatch(namespace -> namespace.oid() == oid);
             case DATABASE -> schema.catalog().database(oid) != null;

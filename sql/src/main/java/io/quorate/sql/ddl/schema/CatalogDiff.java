@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.schema;
 
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -143,6 +144,7 @@ final class CatalogDiff {
         compare("sequence", old.sequences(), now.sequences(), this::sequence);
         compare("view", old.views(), now.views(), this::view);
         compare("routine", old.routines(), now.routines(), this::routine);
+        compare("collation", old.collations(), now.collations(), this::collation);
         compare("comment", old.comments(), now.comments(), (target, _) -> comment(target));
         compare(ROLE, old.roles(), now.roles(), this::role);
         compare("privileges", old.rights(), now.rights(), this::rights);
@@ -260,6 +262,9 @@ final class CatalogDiff {
         switch (type) {
             case TypeDescriptor.DomainType domain -> {
                 depend(traits, domain.domain());
+                if (domain.collation() != null) {
+                    depend(traits, domain.collation().oid());
+                }
                 depend(traits, domain.defaultSql());
                 domain.checks().forEach(check -> add(traits, check));
             }
@@ -267,6 +272,19 @@ final class CatalogDiff {
                     traits.oids().add(composite.relationOid());
             case TypeDescriptor.EnumType _, TypeDescriptor.ExtensionType _ -> {}
         }
+        return traits;
+    }
+
+    private Traits collation(long oid, CollationDescriptor collation) {
+        Traits traits = new Traits("");
+        traits.oids().add(oid);
+        traits.names()
+                .add(
+                        Footprint.row(
+                                "collation name",
+                                scope,
+                                collation.schema() + "." + collation.name()));
+        traits.needs().add(schemaName(collation.schema()));
         return traits;
     }
 
@@ -347,6 +365,7 @@ final class CatalogDiff {
             depend(traits, column.domain());
             depend(traits, column.defaultSql());
         }
+        table.collations().forEach(collation -> depend(traits, collation.oid()));
         for (TablePart part : TablePart.of(table)) {
             add(traits, part.oid(), part.schema(), part.name());
             for (PartitionIndex index : part.partition().indexes()) {

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.IndexAttribute;
@@ -42,6 +43,7 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
@@ -367,6 +369,10 @@ public final class SchemaTransaction {
         }
     }
 
+    public boolean allowsCollations() {
+        return manager.env().clusterVersion() >= Collation.CLUSTER_VERSION;
+    }
+
     /// Whether descriptors may have an [Inheritance].
     public boolean allowsInheritance() {
         return manager.env().clusterVersion() >= Inheritance.CLUSTER_VERSION;
@@ -612,6 +618,17 @@ public final class SchemaTransaction {
 
     public void remove(RoutineDescriptor routine) {
         change(routine.schema(), out -> out.remove(routine), objects -> objects.without(routine));
+    }
+
+    public void put(CollationDescriptor collation) {
+        change(collation.schema(), out -> out.put(collation), objects -> objects.with(collation));
+    }
+
+    public void remove(CollationDescriptor collation) {
+        change(
+                collation.schema(),
+                out -> out.remove(collation),
+                objects -> objects.without(collation));
     }
 
     public void put(RoleDescriptor role) {

@@ -19,12 +19,14 @@ import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A part of a table, view or domain whose stored expression depends on other objects.
@@ -101,6 +103,7 @@ public record ExpressionUse(
             }
             for (IndexDescriptor index : table.secondary()) {
                 operatorClasses(table, index);
+                collations(table, index);
                 for (ColumnDescriptor column : table.columns()) {
                     if (column.isHidden() && index.isAbout(column.id())) {
                         add(
@@ -147,6 +150,37 @@ public record ExpressionUse(
                                 () -> change(table, now -> without(now, index)),
                                 table.inheritance().originOf(index.oid()) != 0));
             }
+        }
+
+        private void collations(TableDescriptor table, IndexDescriptor index) {
+            List<Collation> used = index.collations();
+            if (used.isEmpty()) {
+                return;
+            }
+            Set<String> columns = new HashSet<>();
+            for (ColumnDescriptor column : table.columnsOf(index)) {
+                String sql = column.defaultSql();
+                columns.addAll(
+                        column.isHidden() && sql != null
+                                ? StoredExpressions.columns(Parser.parseExpression(sql))
+                                : Set.of(column.name()));
+            }
+            found.add(
+                    new ExpressionUse(
+                            table.oid(),
+                            "index " + session.shown(table.schema(), index.name()),
+                            columns,
+                            used.stream()
+                                    .map(each -> new Dependencies.Target(each.oid(), 0))
+                                    .collect(Collectors.toSet()),
+                            () -> {
+                                if (session.changes().known().referencesTo(table).stream()
+                                        .anyMatch(each ->
+                                                each.key().referencedIndex() == index.oid())) {
+                                    refuse("the index of a foreign key");
+                                }
+                                change(table, now -> without(now, index));
+                            }));
         }
 
         /// A clone goes with its origin, which uses the same objects.

@@ -10,6 +10,7 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.type.collation.Collation;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,10 @@ final class IndexAdoption {
             return quoted + " is a partial index";
         }
         for (int i = 0; i < index.orders().size(); i++) {
-            if (!index.orders().get(i).equals(ColumnOrder.ASCENDING)) {
+            ColumnOrder own = index.orders().get(i);
+            ColumnOrder usual = ColumnOrder.of(table.columnsOf(index).get(i));
+            if (own.options() != usual.options()
+                    || Collation.conflict(own.collation(), usual.collation())) {
                 return "index "
                         + quoted
                         + " column number "

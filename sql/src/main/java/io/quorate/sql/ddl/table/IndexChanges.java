@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -105,6 +106,7 @@ public final class IndexChanges {
                             session.definitions().key(where, true, table)));
             predicateId = hidden.getLast().id();
         }
+        hidden.replaceAll(column -> IndexCollations.derived(column, table, session));
         List<ColumnDescriptor> all = new ArrayList<>(table.columns());
         all.addAll(hidden);
         long oid = meta.allocateIds(2);
@@ -134,6 +136,7 @@ public final class IndexChanges {
             indexed.forEach(TableBuilder::requireIndexable);
         }
         StorageHints.accept(statement.storage(), statement.tablespace(), session);
+        index = IndexCollations.applied(statement, index, widened, session);
         if (!isOnline || changes.temporary().has(table)) {
             add(changes, widened, index, session);
             return null;
@@ -417,11 +420,7 @@ public final class IndexChanges {
                     throw DdlErrors.unsupported(
                             "access method \"" + statement.method() + "\"", statement.position());
         }
-        for (IndexElement element : statement.elements()) {
-            if (element.collation() != null && !element.collation().last().equals("C")) {
-                throw DdlErrors.unsupported("COLLATE in an index", element.position());
-            }
-        }
+
         statement.include().forEach(IndexChanges::refuseMore);
     }
 

@@ -88,13 +88,14 @@ public final class LikeClause {
             for (RelationColumn column : source.columns()) {
                 builder.copiedColumn(
                         new ColumnDescriptor(
-                                0,
-                                column.name(),
-                                column.type(),
-                                column.notNull(),
-                                null,
-                                Identity.NONE,
-                                null),
+                                        0,
+                                        column.name(),
+                                        column.type(),
+                                        column.notNull(),
+                                        null,
+                                        Identity.NONE,
+                                        null)
+                                .withCollation(column.collation()),
                         clause.position());
             }
             return;

@@ -10,11 +10,13 @@ import io.quorate.sql.catalog.Partitioning.Limit;
 import io.quorate.sql.catalog.Partitioning.Partition;
 import io.quorate.sql.catalog.Partitioning.Strategy;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
 import io.quorate.sql.parse.ast.TableStatement.PartitionBound;
 import io.quorate.sql.parse.ast.TableStatement.PartitionBy;
@@ -24,6 +26,10 @@ import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.CollationKeys;
+import io.quorate.sql.type.collation.Derivation;
+import io.quorate.sql.type.collation.IcuLocale;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
@@ -37,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionBounds {
     private final Partitioning parts;
     private final List<SqlType> types = new ArrayList<>();
+    private final List<@Nullable IcuLocale> locales = new ArrayList<>();
     private final DdlSession session;
 
     /// @param table that holds the rows of what is parted
@@ -45,6 +52,7 @@ public final class PartitionBounds {
         this.session = session;
         for (String key : parts.keys()) {
             types.add(session.typeOfIndexed(Parser.parseExpression(key), false, table));
+            locales.add(types.getLast().kind().isString() ? localeOf(key, table, session) : null);
         }
     }
 
@@ -71,6 +79,12 @@ public final class PartitionBounds {
         for (IndexElement element : by.elements()) {
             keys.add(key(element, table, session));
             SqlType type = session.typeOfIndexed(element.expression(), false, table);
+            if (type.isArray()
+                    && strategy != Strategy.HASH
+                    && localeOf(keys.getLast(), table, session) != null) {
+                throw DdlErrors.unsupported(
+                        "partitioning by an array with an ICU collation", element.position());
+            }
             if (strategy == Strategy.HASH && !PartitionHash.supports(type)) {
                 throw DdlErrors.unsupported(
                         "hash partitioning by type " + type.format(), element.position());
@@ -85,9 +99,7 @@ public final class PartitionBounds {
     }
 
     private static String key(IndexElement element, TableDescriptor table, DdlSession session) {
-        if (element.collation() != null) {
-            DdlErrors.refuseCollation(element.collation());
-        }
+
         if (element.operatorClass() != null) {
             throw DdlErrors.unsupported("an operator class in PARTITION BY", element.position());
         }
@@ -120,7 +132,27 @@ public final class PartitionBounds {
                             + type.format()
                             + " has no default operator class for access method \"btree\"");
         }
-        return session.definitions().key(element.expression(), false, table);
+        String key = session.definitions().key(element.expression(), false, table);
+        Derivation own = session.definitions().bindKey(key, table).collation();
+        QualifiedName name = element.collation();
+        if (name == null && !own.isDetermined()) {
+            throw Derivation.undetermined("partition expression");
+        }
+        if (name == null
+                || (!Collation.conflict(own.result(), ColumnCollations.named(name, type, session))
+                        && own.isDetermined())) {
+            return key;
+        }
+        return session.definitions()
+                .key(
+                        new Expression.Collate(element.expression(), name, element.position()),
+                        false,
+                        table);
+    }
+
+    private static @Nullable IcuLocale localeOf(
+            String key, TableDescriptor table, DdlSession session) {
+        return Collation.localeOf(session.definitions().bindKey(key, table).collation().result());
     }
 
     /// A bound that no partition has a part of.
@@ -336,7 +368,11 @@ public final class PartitionBounds {
             int order =
                     left == null || right == null
                             ? Integer.compare(one.get(i).side(), other.get(i).side())
-                            : Datums.compare(types.get(i), decoded(left, i), decoded(right, i));
+                            : CollationKeys.compare(
+                                    types.get(i),
+                                    locales.get(i),
+                                    decoded(left, i),
+                                    decoded(right, i));
             if (order != 0 || left == null) {
                 return order;
             }

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexAttribute;
@@ -15,6 +16,8 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableDraft;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.TypeResolver;
@@ -29,6 +32,7 @@ import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -174,9 +178,7 @@ public final class TableBuilder {
         if (!inherited.contains(name)) {
             refuseTaken(name, definition.position());
         }
-        if (definition.collation() != null) {
-            DdlErrors.refuseCollation(definition.collation());
-        }
+
         if (definition.type() == null) {
             options(definition);
             return;
@@ -190,10 +192,13 @@ public final class TableBuilder {
                         : TypeResolver.resolve(definition.type(), schema, session.searchPath());
         ColumnDescriptor column =
                 new ColumnDescriptor(id, name, type, isSerial, null, Identity.NONE, null);
-        if (TypeResolver.made(definition.type(), schema, session.searchPath())
-                instanceof TypeDescriptor.DomainType domain) {
+        TypeDescriptor made = TypeResolver.made(definition.type(), schema, session.searchPath());
+        if (made instanceof TypeDescriptor.DomainType domain) {
             column = column.withDomain(domain.oid());
         }
+        column =
+                column.withCollation(
+                        ColumnCollations.of(definition.collation(), type, made, session));
         column = column.withDimensions(definition.type().arrayBounds().size());
         if (isSerial) {
             column = column.withDefault(nextOf(ownSequence(column, type, List.of())));
@@ -239,6 +244,13 @@ public final class TableBuilder {
                     ErrorCode.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
         }
         ColumnDescriptor above = columns.get(known);
+        if (definition.collation() != null
+                && Collation.conflict(
+                        above.collation(),
+                        ColumnCollations.of(definition.collation(), above.type(), null, session))) {
+            session.notice(
+                    "01000", "COLLATE has no effect: a partition has its parent's collation");
+        }
         ColumnDescriptor column = above.generated(ColumnDescriptor.Generation.NONE, null);
         for (Constraint constraint : definition.constraints()) {
             if (constraint instanceof Constraint.Identity
@@ -315,13 +327,19 @@ public final class TableBuilder {
         }
     }
 
-    private static void requireSameType(
-            ColumnDescriptor first, ColumnDescriptor second, String noun) {
+    private void requireSameType(ColumnDescriptor first, ColumnDescriptor second, String noun) {
         if (!first.hasTypeOf(second)) {
             throw new QuorateException(
                             ErrorCode.DATATYPE_MISMATCH,
                             noun + " \"" + first.name() + "\" has a type conflict")
                     .withDetail(first.type().format() + " versus " + second.type().format());
+        }
+        if (Collation.conflict(first.collation(), second.collation())) {
+            throw Collations.conflict(
+                    noun + " \"" + first.name() + "\" has a collation conflict",
+                    first.collation(),
+                    second.collation(),
+                    schema);
         }
     }
 
@@ -568,7 +586,7 @@ public final class TableBuilder {
                         .including(includedIds(index.included(), columns, 0))
                         .withOrders(source.orders())
                         .withNullsNotDistinct(source.nullsNotDistinct());
-        for (IndexAttribute attribute : source.attributes()) {
+        for (IndexAttribute attribute : source.withoutIcuVersion().attributes()) {
             copy = copy.with(attribute);
         }
         return copy;
@@ -602,6 +620,14 @@ public final class TableBuilder {
             name = chosenName(key.columns(), key.included(), "key");
         }
         return new IndexDescriptor(newIds.getAsLong(), keyId, name, true, key.primary(), ids, name)
+                .withOrders(
+                        key.columns().stream()
+                                .map(each ->
+                                        key.primary()
+                                                ? ColumnOrder.ASCENDING
+                                                : ColumnOrder.of(
+                                                        columnOf(each, of, key.position())))
+                                .toList())
                 .withDeferral(key.deferral())
                 .withNullsNotDistinct(key.nullsNotDistinct())
                 .including(includedIds(key.included(), of, key.position()));

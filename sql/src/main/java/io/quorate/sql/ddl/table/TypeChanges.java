@@ -15,7 +15,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.backfill.TableRewrites;
-import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -89,10 +90,14 @@ final class TypeChanges {
             }
         }
         TableDescriptor after =
-                withIndexedTypes(
+                IndexCollations.retyped(
                         before,
-                        RetypedExpressions.fit(
-                                before.withColumns(columns, before.nextColumnId()), session),
+                        withIndexedTypes(
+                                before,
+                                RetypedExpressions.fit(
+                                        before.withColumns(columns, before.nextColumnId()),
+                                        session),
+                                session),
                         session);
         // Dropping a column or a key leaves the original rows where they were.
         TableDescriptor source = using.isEmpty() ? before : original;
@@ -107,7 +112,9 @@ final class TypeChanges {
         if (isAlone) {
             checkReferences(after, changes.known());
         }
-        if (using.isEmpty() && keepsRows(before, after)) {
+        if (using.isEmpty()
+                && keepsRows(before, after)
+                && IndexCollations.keepsOrder(before, after)) {
             changes.put(after);
             return false;
         }
@@ -121,9 +128,7 @@ final class TypeChanges {
 
     private static void refuse(
             AlterType action, ColumnDescriptor column, TableDescriptor table, DdlSession session) {
-        if (action.collation() != null) {
-            DdlErrors.refuseCollation(action.collation());
-        }
+
         if (column.isGenerated() && action.using() != null) {
             throw new QuorateException(
                             ErrorCode.INVALID_COLUMN_DEFINITION,
@@ -221,6 +226,7 @@ final class TypeChanges {
         ColumnDescriptor changed =
                 old.withType(type)
                         .withDomain(domain)
+                        .withCollation(ColumnCollations.of(action.collation(), type, made, session))
                         .withDimensions(action.type().arrayBounds().size());
         if (old.identity() != Identity.NONE) {
             changeSequence(old, type, table, session.changes());

@@ -24,9 +24,14 @@ import io.quorate.sql.parse.ast.ObjectStatement.AlterDomain;
 import io.quorate.sql.parse.ast.ObjectStatement.DomainAction;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.stored.CollationNames;
+import io.quorate.sql.type.collation.Collation;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 
 /// ALTER DOMAIN. What a domain newly asks for must be true of the columns that are of it.
@@ -175,14 +180,31 @@ public final class DomainChanges {
     private static void validate(String sql, DomainType domain, DdlSession session) {
         refuse(
                 domain,
-                column ->
-                        Expressions.not(
-                                Parser.parseExpression(
-                                        StoredExpressions.withColumnRenamed(
-                                                sql, "value", column.name()))),
+                column -> Expressions.not(over(column, sql, domain, session.changes().known())),
                 ErrorCode.CHECK_VIOLATION,
                 "contains values that violate the new constraint",
                 session);
+    }
+
+    /// A check with a column in the place of `VALUE`.
+    private static Expression over(
+            ColumnDescriptor column, String sql, DomainType domain, Schema schema) {
+        Collation wanted =
+                Objects.requireNonNullElse(domain.collationOfValue(schema), Collation.DEFAULT);
+        if (!Collation.conflict(wanted, column.collation())) {
+            return Parser.parseExpression(
+                    StoredExpressions.withColumnRenamed(sql, "value", column.name()));
+        }
+        // The subquery makes the collation implicit, so that COLLATE in the check still decides.
+        Expression value =
+                Parser.parseExpression(
+                        "(SELECT %s COLLATE %s)"
+                                .formatted(
+                                        Identifiers.quote(column.name()),
+                                        CollationNames.quoted(wanted, schema, List.of())));
+        return Trees.rewrite(
+                Parser.parseExpression(sql),
+                node -> node instanceof Expression.ColumnReference ? value : node);
     }
 
     private static DomainType without(

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.resolve.UserTypes;
@@ -87,6 +88,13 @@ public final class TypeAlterations {
                                 add.attribute().type(),
                                 session.changes().known(),
                                 session.searchPath());
+                QualifiedName collation = add.attribute().collation();
+                if (collation != null && !Collations.isOlderName(collation.last())) {
+                    // Older releases accept the clause here.
+                    session.warn(
+                            "01000",
+                            "COLLATE has no effect on an attribute: it sorts by code point");
+                }
                 fields.add(new SqlType.Field(next++, add.attribute().name().text(), added));
             }
             case AttributeAction.Drop drop -> {
@@ -241,7 +249,8 @@ public final class TypeAlterations {
                     new ViewColumn(
                             column.name(),
                             substituted(column.type(), type, type),
-                            column.updatable()));
+                            column.updatable(),
+                            column.collation()));
             if (!columns.equals(view.columns())) {
                 changes.put(view.withColumns(columns));
             }

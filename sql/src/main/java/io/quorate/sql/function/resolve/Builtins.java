@@ -4,6 +4,7 @@ import io.quorate.sql.function.aggregate.Aggregates;
 import io.quorate.sql.function.aggregate.Regressions;
 import io.quorate.sql.function.array.ArrayFunctions;
 import io.quorate.sql.function.array.SetFunctions;
+import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.function.crypto.CryptoFunctions;
 import io.quorate.sql.function.datetime.DateTimeArithmetic;
 import io.quorate.sql.function.datetime.DateTimeFields;
@@ -74,6 +75,7 @@ final class Builtins {
         HstoreFunctions.register(registry);
         TrigramFunctions.register(registry);
         UnaccentFunctions.register(registry);
+        CollationFunction.register(registry);
         FormatFunctions.register(registry);
         Identifiers.register(registry);
         DegreeFunctions.register(registry);

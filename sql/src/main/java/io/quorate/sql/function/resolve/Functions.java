@@ -13,6 +13,7 @@ import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.WrittenArguments;
+import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.function.resolve.Candidates.Candidate;
 import io.quorate.sql.type.CastContext;
@@ -124,7 +125,10 @@ public final class Functions {
     /// types do not say all of how it was called.
     public @Nullable ResolvedFunction bound(
             int oid, List<SqlType> argumentTypes, SqlType resultType) {
-        return byOid.get(oid) instanceof SqlFunction function && !function.variadic()
+        CollationFunction hidden = CollationFunction.byOid(oid);
+        Routine found =
+                hidden == null ? byOid.get(oid) : hidden.declared(argumentTypes, resultType);
+        return found instanceof SqlFunction function && !function.variadic()
                 ? new ResolvedFunction(
                         function,
                         argumentTypes,

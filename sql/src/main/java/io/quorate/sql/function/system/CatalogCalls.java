@@ -69,6 +69,7 @@ public final class CatalogCalls {
                     "obj_description(oid)",
                     "col_description(oid,int4)",
                     "shobj_description(oid,name)",
+                    "pg_collation_actual_version",
                     "pg_collation_is_visible",
                     "pg_conversion_is_visible",
                     "pg_database_size_name",

@@ -310,12 +310,15 @@ public final class AccessPaths {
                 isGiven);
     }
 
-    /// Stops before an expression that the binder did not supply.
+    /// Stops before an expression that the binder did not supply. An outdated index has none.
     private List<KeyColumn> columnsOf(IndexDescriptor index) {
         return keyColumns.computeIfAbsent(index, this::resolveColumns);
     }
 
     private List<KeyColumn> resolveColumns(IndexDescriptor index) {
+        if (index.isOutdated()) {
+            return List.of();
+        }
         List<KeyColumn> columns = new ArrayList<>();
         for (int position : table.positionsOf(index)) {
             Expr expr = expressionAt(position);

@@ -1,8 +1,8 @@
 package io.quorate.sql.optimize.range;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.partition.PartitionMap;
 import io.quorate.sql.type.SqlArray;
@@ -20,9 +20,8 @@ public final class CheckedPartitions {
     private final List<KeyColumn> keys;
     private final KnownValues known = KnownValues.constants();
 
-    private CheckedPartitions(List<Expr> keys) {
-        this.keys =
-                keys.stream().map(key -> new KeyColumn(key, false, ColumnOrder.ASCENDING)).toList();
+    private CheckedPartitions(List<KeyColumn> keys) {
+        this.keys = keys;
     }
 
     /// As `map` numbers them.
@@ -33,7 +32,7 @@ public final class CheckedPartitions {
                 || map.types().stream().anyMatch(type -> type.kind() == TypeKind.RECORD)) {
             return map.partitionsOf(map.allSlots());
         }
-        CheckedPartitions checked = new CheckedPartitions(keys);
+        CheckedPartitions checked = new CheckedPartitions(KeyColumn.of(keys, map));
         BitSet slots = map.allSlots();
         // One by one: their product could be too long to keep.
         for (Expr check : checks) {
@@ -87,7 +86,7 @@ public final class CheckedPartitions {
         List<Expr> others = new ArrayList<>(comparison.children());
         others.removeIf(this::isValue);
         for (KeyColumn key : keys) {
-            if (others.size() == 1 && key.matches(others.getFirst())) {
+            if (others.size() == 1 && key.matches(CollatedExprs.withoutKey(others.getFirst()))) {
                 return new Expr.Or(List.of(comparison, new Expr.IsNull(key.expr(), false)));
             }
         }

@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.range;
 
 import io.quorate.sql.algebra.AggregateCall.Order;
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.ColumnOrder;
@@ -31,7 +32,7 @@ record IndexOrder(
             if (identifiesRow(next)) {
                 return true;
             }
-            if (!isDecided(key.key(), next)) {
+            if (!isDecided(CollatedExprs.withoutKey(key.key()), next)) {
                 if (next == columns.size() || !sorts(columns.get(next), key, reverse)) {
                     return false;
                 }
@@ -42,7 +43,7 @@ record IndexOrder(
     }
 
     private boolean sorts(KeyColumn column, Order key, boolean reverse) {
-        return column.matches(key.key())
+        return column.sortsAs(key.key())
                 && (column.order().descending() != reverse) == key.descending()
                 && ((column.order().nullsFirst() != reverse) == key.nullsFirst()
                         || isNeverNull(column));

@@ -1,5 +1,6 @@
 package io.quorate.sql.optimize.range;
 
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.function.SqlOperator;
@@ -95,7 +96,8 @@ final class KeyPredicates {
             case Expr.IsTruth test when !test.negated() && key.matches(test.operand()) ->
                     truth(column, test.truth(), test);
             case Expr.IsNull test
-                    when key.matches(test.operand()) && !(test.negated() && key.notNull()) ->
+                    when key.matches(CollatedExprs.withoutKey(test.operand()))
+                            && !(test.negated() && key.notNull()) ->
                     compared(
                             column,
                             test.negated() ? KeyComparison.NOT_NULL : KeyComparison.IS_NULL,
@@ -133,8 +135,9 @@ final class KeyPredicates {
 
     private Term call(Expr.Call call, int column) {
         KeyColumn key = columns.get(column);
-        boolean onLeft = key.matches(call.children().getFirst());
-        if (!onLeft && !key.matches(call.children().getLast())) {
+        boolean onLeft = key.matches(CollatedExprs.withoutKey(call.children().getFirst()));
+        Expr own = call.children().get(onLeft ? 0 : 1);
+        if (!key.matches(CollatedExprs.withoutKey(own))) {
             return Term.OPAQUE;
         }
         SqlOperator operator = call.callee().operator();
@@ -147,10 +150,24 @@ final class KeyPredicates {
                     case ">=" -> onLeft ? KeyComparison.AT_LEAST : KeyComparison.AT_MOST;
                     default -> null;
                 };
+        if (comparison != KeyComparison.EQUAL && !key.sortsAs(own)) {
+            return Term.OPAQUE;
+        }
         if (comparison == null) {
             return onLeft ? prefixed(call, column) : Term.OPAQUE;
         }
         int other = onLeft ? 1 : 0;
+        CollatedExprs.Key collated = CollatedExprs.asKey(own);
+        if (collated != null) {
+            Expr operand = call.children().get(other);
+            CollatedExprs.Key given = CollatedExprs.asKey(operand);
+            Expr value =
+                    given != null
+                            ? given.value()
+                            : CollatedExprs.valueOf(
+                                    operand, collated.value().type().withTypmod(-1));
+            return compared(column, comparison, List.of(value), value.type().withTypmod(-1), call);
+        }
         return compared(
                 column,
                 comparison,

@@ -4,7 +4,6 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableTree;
-import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.partition.PartitionMap;
 import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.Scalar;
@@ -71,7 +70,7 @@ public final class MemberFilter {
                     Exprs.mapSlots(
                             partition.tree().keys().get(key),
                             slot -> outerWidth + slots.indexOf(slot));
-            keys.add(new KeyColumn(expr, false, ColumnOrder.ASCENDING));
+            keys.add(new KeyColumn(expr, false, step.branch().map().order(keys.size())));
         }
         List<Term> terms =
                 new KeyPredicates(

@@ -5,7 +5,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.algebra.TableTree.Branch;
-import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.partition.PartitionMap;
@@ -64,13 +63,9 @@ public final class PartitionFilter {
                     branch.keys(),
                     keys ->
                             new KeyPredicates(
-                                            keys.stream()
-                                                    .map(key ->
-                                                            new KeyColumn(
-                                                                    tree.keys().get(key),
-                                                                    false,
-                                                                    ColumnOrder.ASCENDING))
-                                                    .toList(),
+                                            KeyColumn.of(
+                                                    keys.stream().map(tree.keys()::get).toList(),
+                                                    branch.map()),
                                             KnownValues::isKnowable)
                                     .terms(condition));
             branch.partitions().forEach(partition -> addTerms(partition, condition));

@@ -28,6 +28,7 @@ record ColumnSelectivity(ColumnStatistics known, SqlType type) {
             Set.of(
                     "abs",
                     "btrim",
+                    "collation_key",
                     "date_part",
                     "date_trunc",
                     "extract",

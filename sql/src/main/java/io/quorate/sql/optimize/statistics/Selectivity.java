@@ -1,12 +1,15 @@
 package io.quorate.sql.optimize.statistics;
 
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.optimize.normalize.Disjunctions;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,9 +68,15 @@ public final class Selectivity {
         double share = 1;
         // Two bounds of one column belong together: each leaves out what the other lets pass.
         Map<Integer, Double> ranges = new HashMap<>();
+        Map<Expr, List<Expr>> collated = new LinkedHashMap<>();
         for (Expr conjunct : conjuncts) {
             Comparison range = rangeOf(conjunct);
-            if (range == null) {
+            if (conjunct instanceof Expr.Call call
+                    && call.children().size() == 2
+                    && CollatedExprs.asKey(call.children().getFirst()) != null) {
+                collated.computeIfAbsent(call.children().getFirst(), _ -> new ArrayList<>())
+                        .add(call);
+            } else if (range == null) {
                 share *= ofOne(conjunct);
             } else {
                 ColumnSelectivity shares = range.shares();
@@ -75,6 +84,16 @@ public final class Selectivity {
                 double inside = shares.inRange(range.operator(), range.constant());
                 ranges.merge(range.slot(), inside, (one, other) -> one + other - present);
             }
+        }
+        // The histogram is in the order of code points. For another order it serves as a sample.
+        for (List<Expr> bounds : collated.values()) {
+            Double passing = passing(Exprs.and(bounds));
+            share *=
+                    passing != null
+                            ? passing
+                            : bounds.stream()
+                                    .mapToDouble(this::ofOne)
+                                    .reduce(1, (one, other) -> one * other);
         }
         for (double inside : ranges.values()) {
             share *= Math.max(ColumnSelectivity.LEAST, inside);

@@ -289,6 +289,18 @@ public sealed interface ObjectStatement extends Statement {
         DROP_IF_EXISTS
     }
 
+    /// @param options empty with `FROM`
+    record CreateCollation(
+            boolean ifNotExists,
+            QualifiedName name,
+            List<Option> options,
+            @Nullable QualifiedName from,
+            int position)
+            implements ObjectStatement {}
+
+    /// `ALTER COLLATION name REFRESH VERSION`.
+    record RefreshCollation(QualifiedName name, int position) implements ObjectStatement {}
+
     record OnRoutines(RoutineCommand command, int position) implements ObjectStatement {}
 
     /// `CREATE EXTENSION [IF NOT EXISTS] name …`.

@@ -1,8 +1,11 @@
 package io.quorate.sql.plan.explain;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -129,13 +132,42 @@ final class ExprText {
     }
 
     private String call(Callee callee, List<Expr> arguments) {
+        CollationFunction collating = CollationFunction.byOid(callee.oid());
+        if (collating != null) {
+            return collated(collating, callee, arguments);
+        }
         if (callee.operator() == null) {
             return callee.name() + "(" + joined(arguments, ", ") + ")";
+        }
+        if (arguments.stream().anyMatch(each -> CollatedExprs.asKey(each) != null)
+                && arguments.stream()
+                        .anyMatch(each -> each instanceof Expr.Constant(ByteSlice _, _))) {
+            return "("
+                    + arguments.stream()
+                            .map(each ->
+                                    text(
+                                            each instanceof Expr.Constant
+                                                    ? CollatedExprs.valueOf(each, SqlType.TEXT)
+                                                    : each))
+                            .collect(Collectors.joining(" " + callee + " "))
+                    + ")";
         }
         String symbol = callee.operator().symbol();
         return arguments.size() == 1
                 ? "(" + symbol + " " + text(arguments.getFirst()) + ")"
                 : "(" + text(arguments.get(0)) + " " + symbol + " " + text(arguments.get(1)) + ")";
+    }
+
+    /// A key is shown as its value with a COLLATE clause.
+    private String collated(CollationFunction function, Callee callee, List<Expr> arguments) {
+        String value = text(arguments.getFirst());
+        if (arguments.size() > 1 && arguments.get(1) instanceof Expr.Constant(String locale, _)) {
+            value += " COLLATE \"" + locale + "-x-icu\"";
+        }
+        return switch (function) {
+            case KEY, SPELLED_KEY, RECORD_KEY, VALUE -> value;
+            case UPPER, LOWER, INITCAP -> callee.name() + "(" + value + ")";
+        };
     }
 
     private String branches(@Nullable Expr operand, List<Expr> children) {

@@ -34,7 +34,7 @@ final class CursorCommands {
             case Slot.Known known -> known.type().type().sameTypeAs(SqlType.REFCURSOR);
             case Slot.Named(TypeName name) ->
                     !name.isArray() && name.name().last().equals(SqlType.REFCURSOR.name());
-            case Slot.OfColumn _, Slot.OfRow _ -> false;
+            case Slot.OfColumn _, Slot.OfRow _, Slot.Collated _ -> false;
         };
     }
 

@@ -68,12 +68,10 @@ final class Declarations {
         boolean isConstant = source.accept("constant");
         Slot.Type type = type("collate", "not", ":=", "=", "default", ";");
         if (source.accept("collate")) {
-            String collation = source.dottedName().getLast();
-            if (!List.of("C", "POSIX", "default").contains(collation)) {
-                throw new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "COLLATE \"" + collation + "\" is not supported yet");
-            }
+            type =
+                    new Slot.Collated(
+                            type instanceof Slot.Collated earlier ? earlier.type() : type,
+                            new QualifiedName(source.dottedName(), 0));
         }
         boolean isNotNull = source.accept("not");
         if (isNotNull) {

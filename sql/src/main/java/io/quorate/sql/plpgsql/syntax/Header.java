@@ -3,17 +3,30 @@ package io.quorate.sql.plpgsql.syntax;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.collation.Collation;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What a body needs to know of its routine.
 ///
 /// @param name the label of its parameters
 /// @param result of one row if it returns a set; with output parameters, what they make up
+/// @param collation of the call, which variables take unless they name one; null if it has none
 public record Header(
-        Kind kind, String name, List<Parameter> parameters, BodyType result, boolean returnsSet) {
+        Kind kind,
+        String name,
+        List<Parameter> parameters,
+        BodyType result,
+        boolean returnsSet,
+        @Nullable Collation collation) {
     public static final Header OF_BLOCK =
             new Header(
-                    Kind.BLOCK, "inline_code_block", List.of(), BodyType.of(SqlType.VOID), false);
+                    Kind.BLOCK,
+                    "inline_code_block",
+                    List.of(),
+                    BodyType.of(SqlType.VOID),
+                    false,
+                    null);
 
     public enum Kind {
         FUNCTION,

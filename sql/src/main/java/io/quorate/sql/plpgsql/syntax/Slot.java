@@ -32,6 +32,9 @@ public record Slot(
     /// `relation%ROWTYPE`.
     public record OfRow(QualifiedName relation) implements Type {}
 
+    /// `type COLLATE collation`.
+    public record Collated(Type type, QualifiedName collation) implements Type {}
+
     public record Cursor(List<Slot> parameters, Fragment.Sql query, boolean scrolls) {}
 
     /// False if its declaration shows that it has no fields.
@@ -43,6 +46,7 @@ public record Slot(
                 yield !written.isArray() && (builtIn == null || builtIn.kind() == TypeKind.RECORD);
             }
             case OfColumn _, OfRow _ -> true;
+            case Collated _ -> false;
         };
     }
 }

@@ -54,6 +54,7 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction;
@@ -220,6 +221,13 @@ final class Body implements BodyRunner {
     @Override
     public BodyType typeOf(TypeName name) {
         return BodyTypes.named(session, name);
+    }
+
+    @Override
+    public BodyType collated(BodyType type, QualifiedName collation) {
+        return type.under(
+                CollationNames.resolveFor(
+                        type.type(), collation, session.schema(), session.searchPath()));
     }
 
     @Override

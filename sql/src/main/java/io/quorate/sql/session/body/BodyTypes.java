@@ -6,7 +6,6 @@ import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.scope.BindContext;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
@@ -45,7 +44,8 @@ final class BodyTypes {
         }
         return BodyType.of(
                 TypeBinder.resolve(name, context),
-                made instanceof TypeDescriptor.DomainType ? made.oid() : 0);
+                made instanceof TypeDescriptor.DomainType ? made.oid() : 0,
+                context.schema());
     }
 
     static BodyType column(SessionScope session, QualifiedName relation, String name) {
@@ -68,10 +68,10 @@ final class BodyTypes {
         Relation relation = session.requireRelation(name, schema);
         List<OutputColumn> fields = new ArrayList<>();
         for (RelationColumn column : relation.columns()) {
-            long domain = column instanceof ColumnDescriptor stored ? stored.domain() : 0;
+
             fields.add(
                     OutputColumn.computed(column.name(), column.type())
-                            .withDeclared(DeclaredType.ofDomain(domain)));
+                            .withDeclared(DeclaredType.of(column)));
         }
         SqlType type =
                 relation instanceof TableDescriptor

@@ -86,7 +86,8 @@ final class CallStatements {
                                 .skip(ProcedureCall.ARGUMENTS)
                                 .map(OutputColumn::type)
                                 .toList(),
-                        columns.get(ProcedureCall.RESULT).type());
+                        columns.get(ProcedureCall.RESULT).type(),
+                        columns.get(ProcedureCall.RESULT).declared().collation().result());
         // The variables of a calling routine are not those of the procedure.
         Object result =
                 planner.withVariables(

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.system.pgcatalog.CollationFamily;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.view.RowSet;
@@ -59,6 +60,7 @@ public final class InformationColumns {
                                 .setYesNo("is_updatable", column.updatable());
                 setType(row, schema, column.type(), "udt");
                 setDomain(row, schema.type(domains.get(number - 1)));
+                CollationFamily.setName(row, column.collation(), schema);
             }
         }
         for (TableDescriptor table : ListedTable.tables(schema)) {
@@ -72,6 +74,7 @@ public final class InformationColumns {
                                 .setYesNo("is_updatable", true);
                 setType(row, schema, column.type(), "udt");
                 setDomain(row, schema.type(column.domain()));
+                CollationFamily.setName(row, column.collation(), schema);
                 if (column.isGenerated()) {
                     row.setYesNo("is_identity", false)
                             .set("is_generated", "ALWAYS")
@@ -125,6 +128,7 @@ public final class InformationColumns {
                                 .visibleTo(Readers.of(Securable.of(domain)))
                                 .set("dtd_identifier", "1");
                 setDomain(row, domain);
+                CollationFamily.setName(row, domain.collation(), schema);
                 setSizes(setType(row, schema, domain.type(), "udt"), domain.type());
             }
         }

@@ -330,7 +330,7 @@ public final class ClassFamily {
                 .set("attstorage", entry.storage())
                 .set("attnotnull", column.notNull())
                 .set("attislocal", true)
-                .set("attcollation", entry.collation());
+                .set("attcollation", CollationFamily.oid(column.collation(), entry.collation()));
     }
 
     private static void defaults(Schema schema, ListedTable listed, RowSet rows) {

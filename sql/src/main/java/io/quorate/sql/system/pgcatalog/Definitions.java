@@ -6,6 +6,7 @@ import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
@@ -22,10 +23,12 @@ import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.system.pgcatalog.ObjectIndex.OfTable;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,6 +69,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 + IntStream.range(0, found.part().orders().size())
                         .mapToObj(i ->
                                 indexed(all.get(i), found.table(), pretty)
+                                        + collation(found.part().orders().get(i), all.get(i))
                                         + AccessMethods.classClause(
                                                 found.part(), i, all.get(i).type(), names)
                                         + found.part().orders().get(i).sql())
@@ -77,6 +81,14 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 + (predicate == null
                         ? ""
                         : " WHERE " + expression(predicate, found.table(), pretty));
+    }
+
+    /// Empty unless the index column has a collation of its own.
+    private String collation(ColumnOrder order, ColumnDescriptor column) {
+        Collation own = order.ownCollation(column);
+        return own == null
+                ? ""
+                : " COLLATE " + CollationNames.quoted(own, names.schema(), names.searchPath());
     }
 
     private static String included(OfTable<IndexDescriptor> index) {

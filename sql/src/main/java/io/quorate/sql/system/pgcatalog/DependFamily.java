@@ -32,6 +32,7 @@ import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import io.quorate.sql.type.Types;
+import io.quorate.sql.type.collation.Collation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +105,11 @@ public final class DependFamily {
         }
         ofUnaccent(new TextSearchCatalog(schema));
         schema.database().searchConfigurations().forEach(this::ofSearchConfiguration);
+        schema.collations()
+                .forEach(each ->
+                        inSchema(
+                                new Address(CommentTarget.COLLATION, each.oid(), 0),
+                                each.schema()));
         schema.types().forEach(this::ofType);
         ListedTable.all(schema).forEach(this::ofTable);
         schema.sequences().forEach(this::ofSequence);
@@ -159,6 +165,7 @@ public final class DependFamily {
                                     field.type().oid()));
         } else if (type instanceof TypeDescriptor.DomainType domain) {
             onType(self, domain.domain() == 0 ? domain.type().oid() : domain.domain());
+            onCollation(self, domain.collation());
             onTargets(self, Dependencies.of(domain.defaultSql(), schema));
             for (CheckDescriptor check : domain.checks()) {
                 add(constraint(check.oid()), self, AUTOMATIC);
@@ -188,6 +195,7 @@ public final class DependFamily {
         for (ColumnDescriptor column : table.visibleColumns()) {
             Address address = relation(table.oid(), column.id());
             onType(address, column.domain() == 0 ? column.type().oid() : column.domain());
+            onCollation(address, column.collation());
             if (ClassFamily.hasDefault(column)) {
                 Address value =
                         new Address(
@@ -237,6 +245,7 @@ public final class DependFamily {
             onParent(owner, listed);
         }
         onParent(self, listed);
+        index.collations().forEach(collation -> onCollation(self, collation));
         for (ColumnDescriptor column : table.columnsOf(index)) {
             if (column.isHidden()) {
                 ofExpression(owner, column.defaultSql(), table, List.of(AUTOMATIC));
@@ -340,6 +349,8 @@ public final class DependFamily {
                 add(from, new Address(CommentTarget.EXTENSION, oid, 0), NORMAL);
             } else if (schema.searchConfiguration(oid) != null) {
                 add(from, new Address(CommentTarget.SEARCH_CONFIGURATION, oid, 0), NORMAL);
+            } else if (schema.collation(oid) != null) {
+                add(from, new Address(CommentTarget.COLLATION, oid, 0), NORMAL);
             } else if (schema.routine(oid) != null) {
                 add(from, new Address(CommentTarget.ROUTINE, oid, 0), NORMAL);
             } else if (namespaces.containsValue(oid)) {
@@ -347,6 +358,12 @@ public final class DependFamily {
             } else {
                 onType(from, oid);
             }
+        }
+    }
+
+    private void onCollation(Address from, @Nullable Collation collation) {
+        if (collation != null && schema.collation(collation.oid()) != null) {
+            add(from, new Address(CommentTarget.COLLATION, collation.oid(), 0), NORMAL);
         }
     }
 

@@ -14,27 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// The comments of a database: the stored ones, and those that objects begin with.
 public final class Descriptions {
     private static final Map<String, Long> CATALOGS =
-            Map.of(
-                    "pg_class",
-                    CommentTarget.RELATION,
-                    "pg_constraint",
-                    CommentTarget.CONSTRAINT,
-                    "pg_namespace",
-                    CommentTarget.NAMESPACE,
-                    "pg_type",
-                    CommentTarget.TYPE,
-                    "pg_proc",
-                    CommentTarget.ROUTINE,
-                    "pg_trigger",
-                    CommentTarget.TRIGGER,
-                    "pg_policy",
-                    CommentTarget.POLICY,
-                    "pg_extension",
-                    CommentTarget.EXTENSION,
-                    "pg_database",
-                    CommentTarget.DATABASE,
-                    "pg_authid",
-                    CommentTarget.ROLE);
+            Map.ofEntries(
+                    Map.entry("pg_class", CommentTarget.RELATION),
+                    Map.entry("pg_constraint", CommentTarget.CONSTRAINT),
+                    Map.entry("pg_namespace", CommentTarget.NAMESPACE),
+                    Map.entry("pg_type", CommentTarget.TYPE),
+                    Map.entry("pg_proc", CommentTarget.ROUTINE),
+                    Map.entry("pg_trigger", CommentTarget.TRIGGER),
+                    Map.entry("pg_policy", CommentTarget.POLICY),
+                    Map.entry("pg_collation", CommentTarget.COLLATION),
+                    Map.entry("pg_extension", CommentTarget.EXTENSION),
+                    Map.entry("pg_database", CommentTarget.DATABASE),
+                    Map.entry("pg_authid", CommentTarget.ROLE));
 
     private Descriptions() {}
 

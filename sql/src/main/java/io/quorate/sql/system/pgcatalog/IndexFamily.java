@@ -87,7 +87,7 @@ public final class IndexFamily {
                                     column -> column.isHidden() ? 0 : column.id()))
                     .set("indexprs", expressions(columns))
                     .set("indpred", predicate(table, index))
-                    .set("indcollation", vector(SqlType.OID, columns, this::collation))
+                    .set("indcollation", collations(index, columns))
                     .set("indclass", operatorClasses(index, columns))
                     .set(
                             "indoption",
@@ -135,8 +135,17 @@ public final class IndexFamily {
         return SqlArray.vector(element, values);
     }
 
-    private long collation(ColumnDescriptor column) {
-        return types.of(column.type()).collation();
+    private SqlArray collations(IndexDescriptor index, List<ColumnDescriptor> columns) {
+        @Nullable Object[] oids = new Object[columns.size()];
+        for (int i = 0; i < oids.length; i++) {
+            ColumnDescriptor column = columns.get(i);
+            oids[i] =
+                    CollationFamily.oid(
+                            index.orders().get(i).collation(),
+                            CollationFamily.oid(
+                                    column.collation(), types.of(column.type()).collation()));
+        }
+        return SqlArray.vector(SqlType.OID, oids);
     }
 
     private SqlArray operatorClasses(IndexDescriptor index, List<ColumnDescriptor> columns) {

@@ -3,6 +3,7 @@ package io.quorate.sql.system.pgcatalog;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -15,6 +16,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.parse.print.Identifiers;
@@ -78,6 +80,7 @@ public final class ObjectIdentities {
                     case (int) CommentTarget.CONSTRAINT -> constraint(oid);
                     case (int) CommentTarget.TRIGGER -> trigger(oid);
                     case (int) CommentTarget.POLICY -> policy(oid);
+                    case (int) CommentTarget.COLLATION -> collation(Collations.byOid(oid, schema));
                     case (int) Oids.PG_ATTRDEF -> columnDefault(oid);
                     case (int) Oids.PG_REWRITE -> rule(schema.relation(oid));
                     case (int) CommentTarget.NAMESPACE ->
@@ -130,6 +133,16 @@ public final class ObjectIdentities {
         return view == null || view.kind().equals("table")
                 ? Identity.missing("rule")
                 : Identity.on("rule", null, "_RETURN", view);
+    }
+
+    private static Identity collation(@Nullable CollationDescriptor found) {
+        return found == null
+                ? Identity.missing("collation")
+                : new Identity(
+                        "collation",
+                        found.schema(),
+                        found.name(),
+                        qualified(found.schema(), found.name()));
     }
 
     private static Identity database(@Nullable DatabaseDescriptor database) {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// pg_type and the collations that its rows refer to.
+/// pg_type, pg_enum and pg_range.
 public final class TypeFamily {
     private static final int DOMAIN_IN = 2597;
     private static final int DOMAIN_RECEIVE = 2598;
@@ -32,7 +32,6 @@ public final class TypeFamily {
         contents.ofDefinitions(Schema.PG_CATALOG, "pg_type", this::types);
         contents.ofSchema(Schema.PG_CATALOG, "pg_enum", TypeFamily::labels);
         contents.ofSchema(Schema.PG_CATALOG, "pg_range", (schema, rows) -> ranges(rows));
-        contents.ofSchema(Schema.PG_CATALOG, "pg_collation", (schema, rows) -> collations(rows));
     }
 
     private void types(Schema schema, Definitions definitions, RowSet rows) {
@@ -54,6 +53,10 @@ public final class TypeFamily {
                                 domain.domain() == 0 ? domain.type().oid() : domain.domain())
                         .set("typtypmod", domain.domain() == 0 ? domain.type().typmod() : -1)
                         .set("typnotnull", domain.notNull())
+                        .set(
+                                "typcollation",
+                                CollationFamily.oid(
+                                        domain.collation(), types.of(domain.type()).collation()))
                         .set("typdefaultbin", domain.defaultSql())
                         .set(
                                 "typdefault",
@@ -197,26 +200,5 @@ public final class TypeFamily {
                 .set("typmodout", support.modifierOut())
                 .set("typsubscript", support.subscript())
                 .set("typanalyze", support.analyze());
-    }
-
-    /// Strings are ordered by their bytes; all collations do the same.
-    private static void collations(RowSet rows) {
-        collation(rows, Oids.DEFAULT_COLLATION, "default", "d", null);
-        collation(rows, Oids.C_COLLATION, "C", "c", "C");
-        collation(rows, 951, "POSIX", "c", "POSIX");
-    }
-
-    private static void collation(
-            RowSet rows, long oid, String name, String provider, @Nullable String locale) {
-        rows.row()
-                .set("oid", oid)
-                .set("collname", name)
-                .set("collnamespace", Oids.PG_CATALOG)
-                .set("collowner", Oids.SUPERUSER)
-                .set("collprovider", provider)
-                .set("collisdeterministic", true)
-                .set("collencoding", -1)
-                .set("collcollate", locale)
-                .set("collctype", locale);
     }
 }

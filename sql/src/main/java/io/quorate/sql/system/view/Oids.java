@@ -1,6 +1,7 @@
 package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -27,8 +28,7 @@ public final class Oids {
 
     public static final long HEAP = 2;
     public static final long BTREE = 403;
-    public static final long DEFAULT_COLLATION = 100;
-    public static final long C_COLLATION = 950;
+
     public static final long INTERNAL_LANGUAGE = 12;
     public static final long SQL_LANGUAGE = 14;
     public static final long PLPGSQL_LANGUAGE = 13_564;
@@ -73,6 +73,7 @@ public final class Oids {
                                 schema.views().stream().map(ViewDescriptor::schema),
                                 schema.sequences().stream().map(SequenceDescriptor::schema),
                                 schema.routines().stream().map(RoutineDescriptor::schema),
+                                schema.collations().stream().map(CollationDescriptor::schema),
                                 schema.types().stream().map(TypeDescriptor::schema))
                         .flatMap(names -> names)
                         .anyMatch(INTERNAL_SCHEMA::equals);

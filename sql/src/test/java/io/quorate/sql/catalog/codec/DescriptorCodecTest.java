@@ -25,6 +25,8 @@ import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -150,7 +152,8 @@ final class DescriptorCodecTest {
                         true,
                         "'x'",
                         List.of(new CheckDescriptor(20_011, "d_check", "value <> ''")),
-                        20_900);
+                        20_900,
+                        new Collation(20_901, new IcuLocale("de")));
         TypeDescriptor point =
                 new TypeDescriptor.CompositeType(
                         20_014,

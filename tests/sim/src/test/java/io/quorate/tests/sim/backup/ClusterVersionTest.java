@@ -19,6 +19,7 @@ final class ClusterVersionTest {
     private static final String NULLS = "NULLS NOT DISTINCT needs";
     private static final String DOMAINS = "a domain over a domain needs";
 
+    private static final String COLLATIONS = "collations need";
     private static final String BASE =
             "CREATE SCHEMA s; CREATE TABLE s.t (k int); CREATE DOMAIN s.d AS int; ";
 
@@ -34,6 +35,10 @@ final class ClusterVersionTest {
                             "CREATE FUNCTION s.f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END'"
                                     + "; CREATE TRIGGER g AFTER INSERT ON s.t EXECUTE FUNCTION s.f()"),
                     new Case("extension \"hstore\" needs", "CREATE EXTENSION hstore SCHEMA s"),
+                    new Case(COLLATIONS, "CREATE COLLATION s.c FROM \"C\""),
+                    new Case(COLLATIONS, "ALTER TABLE s.t ADD v text COLLATE \"de-x-icu\""),
+                    new Case(
+                            COLLATIONS, "CREATE VIEW s.v AS SELECT 'a' < 'b' COLLATE \"de-x-icu\""),
                     new Case(ROW_SECURITY, "CREATE POLICY p ON s.t USING (true)"),
                     new Case(ROW_SECURITY, "ALTER TABLE s.t ENABLE ROW LEVEL SECURITY"),
                     new Case(ROW_SECURITY, "ALTER TABLE s.t FORCE ROW LEVEL SECURITY"),

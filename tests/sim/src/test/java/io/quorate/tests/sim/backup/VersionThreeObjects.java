@@ -27,6 +27,9 @@ final class VersionThreeObjects {
             CREATE TRIGGER instead INSTEAD OF INSERT ON shown FOR EACH ROW EXECUTE FUNCTION log()
             CREATE TRIGGER replica AFTER INSERT ON part_1 EXECUTE FUNCTION log()
             ALTER TABLE part_1 ENABLE REPLICA TRIGGER replica
+            CREATE COLLATION numbers (provider = icu, locale = 'en-u-kn')
+            CREATE TABLE code (name text COLLATE numbers UNIQUE)
+            INSERT INTO code VALUES ('a10'), ('a9')
             CREATE ROLE owner
             CREATE ROLE auditor BYPASSRLS
             CREATE POLICY low ON note USING (twice(id) < 4)
@@ -60,6 +63,10 @@ final class VersionThreeObjects {
                 .containsExactly("2");
         assertThatThrownBy(() -> cluster.sql("INSERT INTO note VALUES (4, NULL)"))
                 .hasMessageContaining("note_pages_key");
+        assertThat(
+                        cluster.sql(
+                                "ADMIN CHECK TABLE code; SELECT max(name COLLATE numbers) FROM code"))
+                .containsExactly("a10");
         assertThatThrownBy(() -> cluster.sql("INSERT INTO note VALUES (4, -2)"))
                 .hasMessageContaining("positive_check");
     }

@@ -1,0 +1,193 @@
+package io.quorate.sql.catalog.collation;
+
+import com.ibm.icu.util.ULocale;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds predefined collations and those of users.
+public final class Collations {
+    private static final String ICU_SUFFIX = "-x-icu";
+
+    /// That of `und-x-icu`, as in PostgreSQL. The other locales follow in the order of their names.
+    private static final long FIRST_ICU_OID = 12_342;
+
+    private static final List<CollationDescriptor> BY_CODE_POINT =
+            List.of(
+                    byCodePoint(Collation.DEFAULT.oid(), "default", ""),
+                    byCodePoint(Collation.C.oid(), "C", "C"),
+                    byCodePoint(951, "POSIX", "POSIX"),
+                    byCodePoint(12_340, "ucs_basic", "C"),
+                    byCodePoint(12_341, "C.utf8", "C.utf8"));
+
+    /// A COLLATE clause in bound SQL that cluster version 2 cannot read, unless it names a user's collation.
+    private static final Pattern NEWER_CLAUSE =
+            Pattern.compile("COLLATE (pg_catalog\\.)?(\"[^\"]*-x-icu\"|ucs_basic|\"C\\.utf8\")");
+
+    /// Loaded on first use, since it reads ICU's list of locales.
+    private static final class Icu {
+        static final List<CollationDescriptor> ALL = all();
+        static final Map<String, CollationDescriptor> BY_NAME =
+                ALL.stream()
+                        .collect(
+                                Collectors.toUnmodifiableMap(
+                                        CollationDescriptor::name, each -> each));
+
+        private static List<CollationDescriptor> all() {
+            List<CollationDescriptor> all = new ArrayList<>();
+            Stream.concat(
+                            Stream.of("und"),
+                            Stream.of(ULocale.getAvailableLocales())
+                                    .map(ULocale::toLanguageTag)
+                                    .sorted())
+                    .distinct()
+                    .forEachOrdered(tag -> all.add(icu(FIRST_ICU_OID + all.size(), tag)));
+            return List.copyOf(all);
+        }
+    }
+
+    private Collations() {}
+
+    private static CollationDescriptor byCodePoint(long oid, String name, String locale) {
+        return new CollationDescriptor(oid, Schema.PG_CATALOG, name, false, locale);
+    }
+
+    private static CollationDescriptor icu(long oid, String tag) {
+        return new CollationDescriptor(oid, Schema.PG_CATALOG, tag + ICU_SUFFIX, true, tag);
+    }
+
+    /// Whether releases before cluster version 3 accept the name. They take it in any schema and for any type, and so
+    /// does this one.
+    public static boolean isOlderName(String name) {
+        return name.equals("C") || name.equals("POSIX") || name.equals("default");
+    }
+
+    /// In order of oid.
+    public static List<CollationDescriptor> all(Schema schema) {
+        return Stream.of(BY_CODE_POINT, Icu.ALL, schema.collations())
+                .flatMap(Collection::stream)
+                .toList();
+    }
+
+    /// Predefined collations come before the search path.
+    ///
+    /// @param namespace null unless the name is qualified
+    public static @Nullable CollationDescriptor find(
+            @Nullable String namespace, String name, Schema schema, List<String> searchPath) {
+        CollationDescriptor predefined =
+                namespace == null || namespace.equals(Schema.PG_CATALOG) || isOlderName(name)
+                        ? predefined(name)
+                        : null;
+        return predefined != null ? predefined : schema.findCollation(namespace, name, searchPath);
+    }
+
+    private static @Nullable CollationDescriptor predefined(String name) {
+        for (CollationDescriptor each : BY_CODE_POINT) {
+            if (each.name().equals(name)) {
+                return each;
+            }
+        }
+        return name.endsWith(ICU_SUFFIX) ? Icu.BY_NAME.get(name) : null;
+    }
+
+    public static @Nullable CollationDescriptor byOid(long oid, Schema schema) {
+        CollationDescriptor own = schema.collation(oid);
+        if (own != null) {
+            return own;
+        }
+        for (CollationDescriptor each : BY_CODE_POINT) {
+            if (each.oid() == oid) {
+                return each;
+            }
+        }
+        return oid >= FIRST_ICU_OID && oid < FIRST_ICU_OID + Icu.ALL.size()
+                ? Icu.ALL.get((int) (oid - FIRST_ICU_OID))
+                : null;
+    }
+
+    /// `pg_collation.oid`.
+    public static long oidOf(Collation collation) {
+        IcuLocale locale = collation.locale();
+        return collation.oid() != 0 || locale == null ? collation.oid() : named(locale).oid();
+    }
+
+    private static CollationDescriptor named(IcuLocale locale) {
+        return Icu.BY_NAME.getOrDefault(locale.name() + ICU_SUFFIX, Icu.ALL.getFirst());
+    }
+
+    /// A temporary table may outlive its collation, and ICU may stop listing a locale. A predefined collation then
+    /// stands in for the name.
+    ///
+    /// @param collation null for the default
+    public static CollationDescriptor describe(@Nullable Collation collation, Schema schema) {
+        Collation known = Objects.requireNonNullElse(collation, Collation.DEFAULT);
+        CollationDescriptor found = byOid(known.oid(), schema);
+        IcuLocale locale = known.locale();
+        if (found != null) {
+            return found;
+        }
+        return locale == null ? describe(Collation.C, schema) : named(locale);
+    }
+
+    /// Whether its name alone finds it.
+    public static boolean isVisible(
+            CollationDescriptor collation, Schema schema, List<String> searchPath) {
+        return collation.equals(find(null, collation.name(), schema, searchPath));
+    }
+
+    /// The error for a column that must have the collation of another.
+    public static QuorateException conflict(
+            String message, @Nullable Collation one, @Nullable Collation other, Schema schema) {
+        return new QuorateException(ErrorCode.COLLATION_MISMATCH, message)
+                .withDetail(
+                        "\"%s\" versus \"%s\""
+                                .formatted(
+                                        describe(one, schema).name(),
+                                        describe(other, schema).name()));
+    }
+
+    /// Whether the objects need [Collation#CLUSTER_VERSION].
+    public static boolean occurIn(SchemaObjects objects) {
+        return !objects.collations().isEmpty()
+                || objects.tables().values().stream().anyMatch(Collations::occurIn)
+                || objects.views().values().stream()
+                        .anyMatch(view -> occurIn(view.asTable()) || occurIn(view.query().sql()))
+                || objects.types().values().stream()
+                        .anyMatch(type ->
+                                type instanceof TypeDescriptor.DomainType domain
+                                        && (domain.collation() != null
+                                                || occurIn(domain.defaultSql())
+                                                || occurIn(domain.checks())));
+    }
+
+    private static boolean occurIn(TableDescriptor table) {
+        return !table.collations().isEmpty()
+                || table.columns().stream().anyMatch(column -> occurIn(column.defaultSql()))
+                || occurIn(table.checks())
+                || (table.query() != null && occurIn(table.query().definition().sql()));
+    }
+
+    private static boolean occurIn(List<CheckDescriptor> checks) {
+        return checks.stream().anyMatch(check -> occurIn(check.expressionSql()));
+    }
+
+    private static boolean occurIn(@Nullable String sql) {
+        return sql != null && NEWER_CLAUSE.matcher(sql).find();
+    }
+}

@@ -1,0 +1,229 @@
+package io.quorate.sql.ddl.collation;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.role.Ownership;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.stored.CollationNames;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE COLLATION and ALTER COLLATION.
+public record CollationChanges(DdlSession session) {
+    private static final int LOCALE_LENGTH_MAX = 255;
+    private static final Set<String> OPTIONS =
+            Set.of(
+                    "provider",
+                    "locale",
+                    "lc_collate",
+                    "lc_ctype",
+                    "deterministic",
+                    "version",
+                    "from");
+    private static final Pattern BY_CODE_POINT = Pattern.compile("C|POSIX|C\\.(?i:utf-?8)");
+
+    /// @param namespace where it goes
+    public void create(ObjectStatement.CreateCollation statement, String namespace) {
+        SchemaTransaction changes = session.changes();
+        if (!changes.allowsCollations()) {
+            throw Collation.clusterTooOld();
+        }
+        refuseTemporary(namespace);
+        String name = statement.name().last();
+        CollationDescriptor like = definition(statement);
+        if (isTaken(namespace, name)) {
+            String message = "collation \"" + name + "\" already exists";
+            if (!statement.ifNotExists()) {
+                throw new QuorateException(ErrorCode.DUPLICATE_OBJECT, message);
+            }
+            session.notice("42710", message + ", skipping");
+            return;
+        }
+        changes.put(
+                new CollationDescriptor(
+                        session.newId(), namespace, name, like.isIcu(), like.locale()));
+    }
+
+    /// A collation with the provider and locale that the statement asks for.
+    private CollationDescriptor definition(ObjectStatement.CreateCollation statement) {
+        if (statement.from() != null) {
+            return copied(statement.from());
+        }
+        Map<String, Option> options = byName(statement.options());
+        Option from = options.get("from");
+        if (from != null) {
+            if (options.size() > 1) {
+                throw redundant()
+                        .withDetail("FROM cannot be specified together with any other options.");
+            }
+            return copied(new QualifiedName(List.of(from.text()), from.position()));
+        }
+        if (options.containsKey("locale")
+                && (options.containsKey("lc_collate") || options.containsKey("lc_ctype"))) {
+            throw redundant()
+                    .withDetail("LOCALE cannot be specified together with LC_COLLATE or LC_CTYPE.");
+        }
+        boolean isIcu = isIcu(options.get("provider"));
+        String locale = isIcu ? icuLocale(options) : libcLocale(options);
+        Option deterministic = options.get("deterministic");
+        if (deterministic != null && !deterministic.flag()) {
+            throw isIcu
+                    ? DdlErrors.unsupported(
+                                    "a nondeterministic collation", deterministic.position())
+                            .withHint("Use the type citext, or a unique index on lower(column).")
+                    : new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "nondeterministic collations not supported with this provider");
+        }
+        if (options.containsKey("version")) {
+            session.notice("01000", "VERSION has no effect: each index records its own");
+        }
+        return new CollationDescriptor(0, "", "", isIcu, locale);
+    }
+
+    private CollationDescriptor copied(QualifiedName name) {
+        CollationDescriptor found = find(name);
+        if (found.oid() == Collation.DEFAULT.oid()) {
+            throw invalid("collation \"default\" cannot be copied");
+        }
+        return found;
+    }
+
+    private static Map<String, Option> byName(List<Option> options) {
+        Map<String, Option> byName = new HashMap<>();
+        for (Option option : options) {
+            if (!OPTIONS.contains(option.name())) {
+                throw new QuorateException(
+                                ErrorCode.SYNTAX_ERROR,
+                                "collation attribute \"" + option.name() + "\" not recognized")
+                        .withPosition(option.position());
+            }
+            if (byName.put(option.name(), option) != null) {
+                throw redundant().withPosition(option.position());
+            }
+        }
+        return byName;
+    }
+
+    private static boolean isIcu(@Nullable Option provider) {
+        String name = provider == null ? "libc" : provider.text();
+        if (!name.equalsIgnoreCase("icu") && !name.equalsIgnoreCase("libc")) {
+            throw invalid("unrecognized collation provider: " + name);
+        }
+        return name.equalsIgnoreCase("icu");
+    }
+
+    private static String icuLocale(Map<String, Option> options) {
+        String locale = required(options, "locale");
+        if (locale.length() > LOCALE_LENGTH_MAX) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "a locale has at most " + LOCALE_LENGTH_MAX + " characters");
+        }
+        new IcuLocale(locale).requireValid();
+        return locale;
+    }
+
+    private static String libcLocale(Map<String, Option> options) {
+        List<String> locales =
+                options.containsKey("locale")
+                        ? List.of(required(options, "locale"))
+                        : List.of(required(options, "lc_collate"), required(options, "lc_ctype"));
+        for (String locale : locales) {
+            if (!BY_CODE_POINT.matcher(locale).matches()) {
+                throw CollationNames.systemLocale(locale);
+            }
+        }
+        return locales.getFirst();
+    }
+
+    private static String required(Map<String, Option> options, String name) {
+        Option option = options.get(name);
+        if (option == null) {
+            throw invalid("parameter \"" + name + "\" must be specified");
+        }
+        return option.text();
+    }
+
+    public void alter(ObjectStatement.AlterObject statement) {
+        QualifiedName name = statement.name();
+        switch (statement.action()) {
+            case AlterAction.RenameTo rename -> move(name, null, rename.name().text());
+            case AlterAction.SetSchema set -> move(name, set.schema().text(), name.last());
+            case AlterAction.OwnerTo change ->
+                    Ownership.change(changeable(name).oid(), change.owner(), session);
+            default ->
+                    throw DdlErrors.unsupported(
+                            "this form of ALTER COLLATION", statement.position());
+        }
+    }
+
+    /// @param namespace null to stay in its schema
+    private void move(QualifiedName name, @Nullable String namespace, String newName) {
+        CollationDescriptor collation = changeable(name);
+        String target = namespace == null ? collation.schema() : namespace;
+        refuseTemporary(target);
+        DdlErrors.requireSchema(target, session.changes().known(), 0);
+        if (namespace != null && target.equals(collation.schema())) {
+            return;
+        }
+        if (isTaken(target, newName)) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_OBJECT,
+                    "collation \"%s\" already exists in schema \"%s\"".formatted(newName, target));
+        }
+        session.changes().put(collation.withName(target, newName));
+    }
+
+    /// REFRESH VERSION. A collation always has the node's version; an index keeps its own until it is rebuilt.
+    public void refresh(QualifiedName name) {
+        find(name);
+        session.notice("00000", "version has not changed");
+    }
+
+    /// A user's collation.
+    public CollationDescriptor changeable(QualifiedName name) {
+        CollationDescriptor collation = find(name);
+        if (collation.isPredefined()) {
+            throw DdlErrors.unsupported("changing a predefined collation", name.position());
+        }
+        return collation;
+    }
+
+    private CollationDescriptor find(QualifiedName name) {
+        return CollationNames.require(name, session.changes().known(), session.searchPath());
+    }
+
+    private boolean isTaken(String namespace, String name) {
+        return Collations.find(namespace, name, session.changes().known(), List.of()) != null;
+    }
+
+    private static void refuseTemporary(String namespace) {
+        if (Schema.isTemporary(namespace)) {
+            throw DdlErrors.unsupported("a temporary collation", 0);
+        }
+    }
+
+    private static QuorateException redundant() {
+        return new QuorateException(ErrorCode.SYNTAX_ERROR, "conflicting or redundant options");
+    }
+
+    private static QuorateException invalid(String message) {
+        return new QuorateException(ErrorCode.INVALID_OBJECT_DEFINITION, message);
+    }
+}

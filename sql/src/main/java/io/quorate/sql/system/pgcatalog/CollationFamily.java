@@ -1,0 +1,76 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.collation.Collation;
+import io.quorate.sql.type.collation.IcuLocale;
+import org.jspecify.annotations.Nullable;
+
+/// pg_collation, and the collations that other catalogs refer to.
+public final class CollationFamily {
+    private static final int UTF8 = 6;
+
+    private CollationFamily() {}
+
+    public static void register(Contents contents) {
+        contents.ofSchema(Schema.PG_CATALOG, "pg_collation", CollationFamily::collations);
+        contents.ofSchema(Oids.INFORMATION_SCHEMA, "collations", CollationFamily::standard);
+    }
+
+    private static void collations(Schema schema, RowSet rows) {
+        for (CollationDescriptor collation : Collations.all(schema)) {
+            boolean isDefault = collation.oid() == Collation.DEFAULT.oid();
+            String libcLocale = collation.isIcu() || isDefault ? null : collation.locale();
+            boolean isForAnyEncoding =
+                    collation.isIcu() || Collations.isOlderName(collation.name());
+            rows.row()
+                    .set("oid", collation.oid())
+                    .set("collname", collation.name())
+                    .set("collnamespace", Oids.schema(schema, collation.schema()))
+                    .set(
+                            "collowner",
+                            collation.isPredefined()
+                                    ? Oids.SUPERUSER
+                                    : RoleFamily.owner(schema, collation.oid()))
+                    .set("collprovider", collation.isIcu() ? "i" : isDefault ? "d" : "c")
+                    .set("collisdeterministic", true)
+                    .set("collencoding", isForAnyEncoding ? -1 : UTF8)
+                    .set("collcollate", libcLocale)
+                    .set("collctype", libcLocale)
+                    .set("colliculocale", collation.isIcu() ? collation.locale() : null)
+                    .set("collversion", version(collation));
+        }
+    }
+
+    private static void standard(Schema schema, RowSet rows) {
+        for (CollationDescriptor collation : Collations.all(schema)) {
+            name(rows.row(), collation).set("pad_attribute", "NO PAD");
+        }
+    }
+
+    /// Null for the order of code points.
+    public static @Nullable String version(CollationDescriptor collation) {
+        return collation.isIcu() ? IcuLocale.VERSION : null;
+    }
+
+    /// Fills in the columns by which `information_schema` names a collation, unless it is the default.
+    public static void setName(RowSet.Row row, @Nullable Collation collation, Schema schema) {
+        if (collation != null) {
+            name(row, Collations.describe(collation, schema));
+        }
+    }
+
+    private static RowSet.Row name(RowSet.Row row, CollationDescriptor collation) {
+        return row.setDatabase("collation_catalog")
+                .set("collation_schema", collation.schema())
+                .set("collation_name", collation.name());
+    }
+
+    /// @param ofType the oid to use if there is no collation
+    static long oid(@Nullable Collation collation, long ofType) {
+        return collation == null ? ofType : Collations.oidOf(collation);
+    }
+}

@@ -1,0 +1,157 @@
+package io.quorate.sql.type.collation;
+
+import com.ibm.icu.lang.UCharacter;
+import com.ibm.icu.text.Collator;
+import com.ibm.icu.text.RawCollationKey;
+import com.ibm.icu.util.ULocale;
+import com.ibm.icu.util.VersionInfo;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.type.StringTypes;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// The order and case mapping of one ICU locale. Its data is loaded on first use. Thread-safe.
+public final class IcuLocale {
+    /// Sort keys of different versions cannot be compared.
+    public static final String VERSION =
+            VersionInfo.ICU_VERSION.getMajor() + "." + VersionInfo.ICU_VERSION.getMinor();
+
+    /// One call of ICU cannot be cancelled, and takes quadratic time in a run of combining marks.
+    private static final int LENGTH_MAX = 8 << 20;
+
+    private static final int MARKS_MAX = 1_000;
+
+    /// What a character takes at most while its key is built.
+    private static final long BYTES_PER_CHARACTER = 16;
+
+    private final String name;
+    private volatile @Nullable Collator prototype;
+
+    /// A frozen collator locks for each call, so each thread takes a clone and leaves it here for the next.
+    private final AtomicReference<@Nullable Collator> spare = new AtomicReference<>();
+
+    /// @param name a BCP 47 tag such as `de-u-co-phonebk`, or an ICU locale id such as `de@collation=phonebook`
+    public IcuLocale(String name) {
+        this.name = name;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /// Throws 22023 if ICU refuses the locale's keywords. An unknown language has the root order.
+    public void requireValid() {
+        prototype();
+    }
+
+    /// Appends bytes that sort as the text does. The last is zero, and no other is.
+    public void writeSortKey(String text, ByteWriter out) {
+        requireWithinLimits(text);
+        Collator collator = borrow();
+        RawCollationKey key = collator.getRawCollationKey(text, null);
+        out.putRaw(key.bytes, 0, key.size);
+        giveBack(collator, text.length());
+    }
+
+    /// Texts that the locale ranks equal are ordered by code point.
+    public int compare(String left, String right) {
+        requireWithinLimits(left);
+        requireWithinLimits(right);
+        Collator collator = borrow();
+        int order = collator.compare(left, right);
+        giveBack(collator, Math.max(left.length(), right.length()));
+        return order != 0 ? order : StringTypes.compare(left, right);
+    }
+
+    public String upper(String text) {
+        requireWithinLimits(text);
+        return UCharacter.toUpperCase(new ULocale(name), text);
+    }
+
+    public String lower(String text) {
+        requireWithinLimits(text);
+        return UCharacter.toLowerCase(new ULocale(name), text);
+    }
+
+    public String title(String text) {
+        requireWithinLimits(text);
+        return UCharacter.toTitleCase(new ULocale(name), text, null);
+    }
+
+    private Collator borrow() {
+        Collator collator = spare.getAndSet(null);
+        return collator == null ? prototype().cloneAsThawed() : collator;
+    }
+
+    /// A collator keeps its last text and buffers of that size, so one that saw a long text is dropped.
+    private void giveBack(Collator collator, int length) {
+        if (length < StatementMemory.LARGE_BYTES) {
+            spare.set(collator);
+        }
+    }
+
+    private Collator prototype() {
+        Collator known = prototype;
+        if (known == null) {
+            try {
+                known = Collator.getInstance(new ULocale(name)).freeze();
+            } catch (IllegalArgumentException | UnsupportedOperationException refused) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_PARAMETER_VALUE,
+                        "could not open collator for locale \"%s\": %s"
+                                .formatted(name, refused.getMessage()));
+            }
+            prototype = known;
+        }
+        return known;
+    }
+
+    private static void requireWithinLimits(String text) {
+        if (text.length() <= MARKS_MAX) {
+            return;
+        }
+        if (text.length() > LENGTH_MAX) {
+            throw beyondLimit("has more than " + LENGTH_MAX + " characters");
+        }
+        StatementMemory.need(BYTES_PER_CHARACTER * text.length());
+        int marks = 0;
+        for (int i = 0; i < text.length(); ) {
+            int point = text.codePointAt(i);
+            i += Character.charCount(point);
+            marks = isMark(point) ? marks + 1 : 0;
+            if (marks > MARKS_MAX) {
+                throw beyondLimit("has more than " + MARKS_MAX + " combining marks in a row");
+            }
+        }
+    }
+
+    private static boolean isMark(int point) {
+        int category = Character.getType(point);
+        return category == Character.NON_SPACING_MARK
+                || category == Character.COMBINING_SPACING_MARK;
+    }
+
+    private static QuorateException beyondLimit(String reason) {
+        return new QuorateException(
+                        ErrorCode.PROGRAM_LIMIT_EXCEEDED, "a text under an ICU collation " + reason)
+                .withHint("Use COLLATE \"C\", or a prefix of the text.");
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof IcuLocale that && name.equals(that.name);
+    }
+
+    @Override
+    public int hashCode() {
+        return name.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
