@@ -105,8 +105,9 @@ public final class Binder {
             DataStatement.Target part,
             Expression value,
             BindContext context,
-            ParameterTypes parameters) {
-        Binding binding = new Binding(functions, context, parameters, OpenLiterals.none());
+            ParameterTypes parameters,
+            OpenLiterals literals) {
+        Binding binding = new Binding(functions, context, parameters, literals);
         return new Bound(
                 VariableAssignments.bind(binding, variable, part, value), binding.privileges());
     }

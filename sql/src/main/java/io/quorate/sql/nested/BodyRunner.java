@@ -56,8 +56,11 @@ public interface BodyRunner extends AutoCloseable {
     /// Lets the statements of this call read the transition tables of a trigger.
     void showTransitionTables(TriggerCall call);
 
-    /// Looks up no name yet.
+    /// Looks up no name yet. A literal such as `'now'` keeps the value that it gets when the statement is bound.
     BodyStatement prepare(String text, Statement tree);
+
+    /// As [#prepare], but each run reads such literals by the clock and the settings of that moment.
+    BodyStatement prepareRereadingLiterals(String text, Statement tree);
 
     /// Parses a text and gives each of its statements to `action`. They are counted as memory meanwhile.
     void forEachStatement(String script, Consumer<BodyStatement> action);

@@ -24,7 +24,9 @@ public final class SqlLanguage implements Language {
         Prepared(TypedRoutine routine, BodyRunner runner) {
             statements =
                     SqlBodies.parse(routine.descriptor()).stream()
-                            .map(parsed -> runner.prepare(parsed.text(), parsed.statement()))
+                            .map(parsed ->
+                                    runner.prepareRereadingLiterals(
+                                            parsed.text(), parsed.statement()))
                             .toList();
         }
 

@@ -148,8 +148,13 @@ final class Body implements BodyRunner {
     }
 
     @Override
-    public BodyStatement prepare(String text, Statement tree) {
+    public BodyPlan prepare(String text, Statement tree) {
         return new BodyPlan("SQL statement", text, SelectInto.asCreateTable(tree), null);
+    }
+
+    @Override
+    public BodyStatement prepareRereadingLiterals(String text, Statement tree) {
+        return prepare(text, tree).rereadingLiterals();
     }
 
     @Override
@@ -199,7 +204,7 @@ final class Body implements BodyRunner {
     }
 
     private BodyPlan.Bound bind(BodyPlan plan, Schema schema, Variables variables) {
-        return plan.bind(bodies.planner(), schema, session.searchPath(), inScope(variables));
+        return plan.bind(bodies.planner(), schema, session, inScope(variables));
     }
 
     @Override

@@ -34,6 +34,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
     private final String text;
     private final Statement tree;
     private final @Nullable Part part;
+    private boolean rereadsLiterals;
     private @Nullable Bound bound;
     private @Nullable BodyType lastType;
 
@@ -63,6 +64,12 @@ final class BodyPlan implements BodyStatement, BodyExpression {
         return Check.present(lastType, "it has been evaluated");
     }
 
+    /// Has it bound again whenever a literal such as `'now'` would get another value.
+    BodyPlan rereadingLiterals() {
+        rereadsLiterals = true;
+        return this;
+    }
+
     String kind() {
         return kind;
     }
@@ -79,13 +86,15 @@ final class BodyPlan implements BodyStatement, BodyExpression {
     }
 
     /// Binds it unless it is bound for this schema and search path, and for variables of these types.
-    Bound bind(StatementPlanner planner, Schema schema, List<String> path, Variables variables) {
+    Bound bind(StatementPlanner planner, Schema schema, SessionScope session, Variables variables) {
+        List<String> path = session.searchPath();
         Bound known = bound;
         if (known != null
                 && known.recorded.reads().holdIn(schema)
                 && known.searchPath.equals(path)
                 && planner.hasPoliciesOfRole(known.recorded.result(), schema)
-                && known.fits(variables)) {
+                && known.fits(variables)
+                && (!rereadsLiterals || known.readsAlike(session))) {
             return known;
         }
         List<Variable> used = new ArrayList<>();
@@ -108,7 +117,8 @@ final class BodyPlan implements BodyStatement, BodyExpression {
                                                 part.target(),
                                                 part.value(),
                                                 context,
-                                                parameters.get()));
+                                                parameters.get(),
+                                                literals));
         known = new Bound(tree, recorded, path, used, literals.typed());
         bound = known;
         return known;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Functions whose bodies run on the leading node, where they meet locks, roles and the state of their session. The first
 /// argument of each chooses a branch, so that a call that has been forwarded can then do what a delegate cannot.
@@ -187,10 +188,20 @@ class ForwardedCallsTest {
         assertThat(row).containsOnlyNulls();
     }
 
-    @Test
-    void aNewSessionReadsNowAnew() {
-        String function = define("RETURN now() - 'now'::timestamptz < interval '1 s'", "");
-        warm(function, 1);
+    @ParameterizedTest
+    @ValueSource(strings = {"at := ARRAY['now'::timestamptz]", "at[1] := 'now'"})
+    void aNewSessionReadsNowAnew(String assignment) {
+        String function =
+                define(
+                        "DECLARE at timestamptz[]; BEGIN %s; RETURN now() - at[1] < interval '1 s'; END"
+                                .formatted(assignment),
+                        "");
+        // In new sessions, whose settings are the same, so that they share a delegate.
+        long forwarded = shop.counter("quorate_sql_forwarded_total");
+        for (int run = 0; shop.counter("quorate_sql_forwarded_total") == forwarded; run++) {
+            assertThat(run).as("calls on the gateway").isLessThan(20);
+            shop.converse(sql -> sql.execute(call(function, 1)));
+        }
 
         Object isRecent =
                 shop.converse(sql -> {
@@ -214,6 +225,96 @@ class ForwardedCallsTest {
 
         assertThat(shop.ask(call(function, 1))).containsExactly("'katz':1");
         assertThat(shop.counter("quorate_sql_forward_returned_total")).isEqualTo(returned);
+    }
+
+    @Test
+    void aReplacedBodyRunsAtOnce() {
+        String inner = define("RETURN 'old'", "");
+        String outer = define("RETURN " + inner + "(1)", "");
+        warm(outer, 1);
+        shop.ask("BEGIN");
+        assertThat(isForwarded(call(outer, 1))).isTrue();
+
+        shop.runElsewhere(
+                """
+                CREATE OR REPLACE FUNCTION %s(branch int) RETURNS text LANGUAGE sql
+                AS $$UPDATE side SET n = n WHERE id = 1 RETURNING 'new'$$
+                """
+                        .formatted(inner));
+
+        assertThat(shop.ask(call(outer, 1))).containsExactly("new");
+        assertThat(lockElsewhere("side")).isEqualTo("55P03");
+        shop.ask("COMMIT");
+        warm(outer, 1);
+        assertThat(shop.ask(call(outer, 1))).containsExactly("new");
+    }
+
+    @Test
+    void aCallMaintainsAnIndexThatCameSinceItsLastRun() {
+        shop.runElsewhere("CREATE TABLE grown (id serial PRIMARY KEY, n int)");
+        String function = define("INSERT INTO grown (n) VALUES (1)", "");
+        shop.ask("SELECT * FROM grown");
+        shop.place(List.of(), Placement.FAR);
+        warm(function, 1);
+
+        shop.runElsewhere("CREATE INDEX CONCURRENTLY ON grown (n)");
+        shop.ask(call(function, 1));
+        warm(function, 1);
+
+        assertThat(shop.ask("SELECT count(*) = max(id) FROM grown WHERE n = 1"))
+                .containsExactly("true");
+        assertThat(shop.ask("ADMIN CHECK TABLE grown")).isEmpty();
+    }
+
+    @Test
+    void aCallThatComesBackDrawsItsValueOnce() {
+        shop.runElsewhere("CREATE SEQUENCE ticket");
+        String function =
+                define(
+                        "PERFORM nextval('ticket'); IF branch = 2 THEN RAISE NOTICE 'told'; END IF; RETURN currval('ticket')",
+                        "");
+        for (boolean isInBlock : new boolean[] {false, true}) {
+            shop.ask(isInBlock ? "BEGIN" : "ROLLBACK");
+            warm(function, 1);
+            long last = Long.parseLong(shop.ask("SELECT lastval()").getFirst());
+
+            assertThat(shop.ask(call(function, 1))).containsExactly("" + (last + 1));
+            assertThat(shop.ask(call(function, 2))).containsExactly("" + (last + 2));
+            assertThat(shop.ask("SELECT currval('ticket'), nextval('ticket')"))
+                    .containsExactly((last + 2) + "|" + (last + 3));
+        }
+    }
+
+    @Test
+    void aCallThatComesBackFromAPipelineLeavesTheWritesBeforeIt() {
+        String function = define("RAISE NOTICE 'told'", "");
+        warm(function);
+        int before = tally();
+        long forwarded = shop.counter("quorate_sql_forwarded_total");
+
+        shop.converse(sql ->
+                sql.pipeline(
+                        List.of(
+                                call(function, 0),
+                                "UPDATE tally SET n = n + 10 WHERE id = 1",
+                                call(function, 1),
+                                call(function, 0))));
+
+        assertThat(shop.counter("quorate_sql_forwarded_total")).isGreaterThan(forwarded + 1);
+        assertThat(tally()).isEqualTo(before + 13);
+    }
+
+    @Test
+    void aCallSeesTheWritesThatItsSeedLeftOut() {
+        shop.runElsewhere("CREATE TABLE many (id int PRIMARY KEY, n int)");
+        String function = define("RETURN (SELECT sum(n) FROM many WHERE id < 3)", "");
+        shop.ask("SELECT * FROM many");
+        shop.place(List.of(), Placement.FAR);
+        warm(function, 1);
+        shop.ask("BEGIN");
+        shop.ask("INSERT INTO many SELECT i, i FROM generate_series(1, 600) i");
+
+        assertThat(shop.ask(call(function, 1))).containsExactly("3");
     }
 
     @Test
