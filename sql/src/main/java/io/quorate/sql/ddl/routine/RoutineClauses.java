@@ -104,13 +104,13 @@ final class RoutineClauses {
         Map<String, String> changed = settings;
         for (RoutineCommand.Clause clause : clauses) {
             if (clause instanceof RoutineCommand.Setting(SessionStatement change)) {
-                changed = session.changedDefaults(changed, change);
+                changed = session.changedClauses(changed, change);
             } else if (clause instanceof RoutineCommand.CurrentSetting(String name)) {
                 // A number is taken as it is, where a text may be quoted as an element of a list.
                 SessionStatement.SettingValue value =
                         new SessionStatement.SettingValue.Number(session.setting(name), 0);
                 changed =
-                        session.changedDefaults(
+                        session.changedClauses(
                                 changed, new SessionStatement.Set(false, name, List.of(value), 0));
             }
         }

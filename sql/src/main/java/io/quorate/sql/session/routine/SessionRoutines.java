@@ -19,6 +19,7 @@ import io.quorate.sql.plpgsql.PlPgSql;
 import io.quorate.sql.routine.Language;
 import io.quorate.sql.routine.SqlLanguage;
 import io.quorate.sql.routine.TypedRoutine;
+import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.state.SessionScope;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -220,13 +221,15 @@ public final class SessionRoutines {
 
     private @Nullable Object withSettings(
             List<RoutineDescriptor.Setting> settings, Supplier<@Nullable Object> call) {
-        return settings.isEmpty()
-                ? call.get()
-                : session.settings()
-                        .during(
-                                settings.getFirst().name(),
-                                settings.getFirst().value(),
-                                () -> withSettings(settings.subList(1, settings.size()), call));
+        if (settings.isEmpty()) {
+            return call.get();
+        }
+        RoutineDescriptor.Setting first = settings.getFirst();
+        Supplier<@Nullable Object> rest =
+                () -> withSettings(settings.subList(1, settings.size()), call);
+        return SessionRoles.isRoleSetting(first.name())
+                ? session.roles().during(first.name(), first.value(), rest)
+                : session.settings().during(first.name(), first.value(), rest);
     }
 
     private static Iterator<@Nullable Object> valuesOf(Iterator<@Nullable Object[]> rows) {

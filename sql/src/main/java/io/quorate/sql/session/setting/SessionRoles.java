@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import java.util.HashMap;
@@ -117,6 +118,60 @@ public final class SessionRoles {
         return asDefiner(Acls.owner(schema, object), work);
     }
 
+    /// Whether the setting of this name chooses a role.
+    public static boolean isRoleSetting(String name) {
+        return name.equalsIgnoreCase(ROLE) || name.equalsIgnoreCase(USER);
+    }
+
+    /// As [Settings#during], for a [role setting][#isRoleSetting]. It is the caller who must be allowed to choose the role.
+    public <T extends @Nullable Object> T during(String setting, String name, Supplier<T> work) {
+        refuseInDefiner(setting);
+        if (substitute != null) {
+            throw Principal.refusal(
+                    "cannot set parameter \""
+                            + setting
+                            + "\" within security-restricted operation");
+        }
+        try {
+            return setting.equals(ROLE)
+                    ? settings.during(ROLE, acceptRole(name), work)
+                    : settings.during(
+                            USER, acceptUser(name), () -> settings.during(ROLE, NONE, work));
+        } finally {
+            // Reports is_superuser again.
+            principal();
+        }
+    }
+
+    /// Sends a notice if this session could not call a routine with such a SET clause. Another one may, or later.
+    public void checkClause(String setting, String name) {
+        if (setting.equals(ROLE) && name.equals(NONE)) {
+            return;
+        }
+        RoleDescriptor role = RoleDirectory.find(newest.get(), name);
+        if (role == null) {
+            notice(ErrorCode.UNDEFINED_OBJECT, "role \"" + name + "\" does not exist");
+        } else if (!(setting.equals(ROLE) ? maySetRole(role) : maySetUser(role))) {
+            notice(
+                    ErrorCode.INSUFFICIENT_PRIVILEGE,
+                    "permission will be denied to set %s \"%s\""
+                            .formatted(setting.replace('_', ' '), name));
+        }
+    }
+
+    private void notice(ErrorCode code, String message) {
+        settings.send(new Notice("NOTICE", code.sqlState(), message, null, null));
+    }
+
+    private boolean maySetUser(RoleDescriptor user) {
+        return user.oid() == authenticated
+                || Principal.of(newest.get(), authenticated).isSuperuser();
+    }
+
+    private boolean maySetRole(RoleDescriptor role) {
+        return Principal.of(newest.get(), sessionUser()).isMemberOf(role.oid());
+    }
+
     private void refuseInDefiner(String setting) {
         if (definers > 0) {
             throw Principal.refusal(
@@ -141,8 +196,7 @@ public final class SessionRoles {
     private String acceptUser(String name) {
         refuseInDefiner(USER);
         RoleDescriptor user = find(name);
-        if (user.oid() != authenticated
-                && !Principal.of(newest.get(), authenticated).isSuperuser()) {
+        if (!maySetUser(user)) {
             throw Principal.refusal(
                     "permission denied to set session authorization \"" + name + "\"");
         }
@@ -155,7 +209,7 @@ public final class SessionRoles {
         refuseInDefiner(ROLE);
         if (!name.equals(NONE)) {
             RoleDescriptor role = find(name);
-            if (!Principal.of(newest.get(), sessionUser()).isMemberOf(role.oid())) {
+            if (!maySetRole(role)) {
                 throw Principal.refusal("permission denied to set role \"" + name + "\"");
             }
             roles.put(name, role.oid());

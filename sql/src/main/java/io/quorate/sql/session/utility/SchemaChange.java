@@ -407,6 +407,12 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
+    public Map<String, String> changedClauses(
+            Map<String, String> clauses, SessionStatement change) {
+        return settings.changedClauses(clauses, change);
+    }
+
+    @Override
     public String setting(String name) {
         return session.settings().require(name);
     }

@@ -10,6 +10,7 @@ import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.session.setting.SearchPath;
+import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
@@ -52,18 +53,22 @@ final class SettingStatements {
 
     /// The defaults of a database or role after the SET or RESET of an ALTER statement.
     Map<String, String> changedDefaults(Map<String, String> defaults, SessionStatement change) {
-        Map<String, String> changed = new LinkedHashMap<>(defaults);
-        String name =
-                switch (change) {
-                    case SessionStatement.Set set -> set.name();
-                    case SessionStatement.Reset reset -> reset.name();
-                    default -> throw Check.unreachable("the parser gives SET or RESET");
-                };
-        if (isRole(name.toLowerCase(Locale.ROOT))) {
+        String name = nameOf(change);
+        if (SessionRoles.isRoleSetting(name)) {
             throw DdlErrors.unsupported("a default for \"" + name + "\"", change.position());
         }
+        return changedClauses(defaults, change);
+    }
+
+    /// The same for the SET clauses of a routine, which may also choose a role.
+    Map<String, String> changedClauses(Map<String, String> clauses, SessionStatement change) {
+        Map<String, String> changed = new LinkedHashMap<>(clauses);
+        String name = nameOf(change);
         String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
-        if (value != null) {
+        if (value != null && SessionRoles.isRoleSetting(name)) {
+            session.roles().checkClause(settings.displayName(name), value);
+            changed.put(settings.displayName(name), value);
+        } else if (value != null) {
             changed.put(settings.displayName(name), settings.checkDefault(name, value));
         } else if (name.equals("all")) {
             changed.clear();
@@ -71,6 +76,14 @@ final class SettingStatements {
             changed.remove(settings.displayName(name));
         }
         return changed;
+    }
+
+    private static String nameOf(SessionStatement change) {
+        return switch (change) {
+            case SessionStatement.Set set -> set.name();
+            case SessionStatement.Reset reset -> reset.name();
+            default -> throw Check.unreachable("the parser gives SET or RESET");
+        };
     }
 
     /// Null for DEFAULT.
@@ -162,10 +175,6 @@ final class SettingStatements {
             rows.add(new Object[] {settings.require(name)});
         }
         return new UtilityResult.Rows(rows, "SHOW");
-    }
-
-    private static boolean isRole(String name) {
-        return name.equals("role") || name.equals("session_authorization");
     }
 
     /// The hours east of Greenwich that an interval tells.
