@@ -4,6 +4,7 @@ import static io.quorate.region.testing.RegionCluster.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
@@ -52,6 +53,27 @@ class OldRecordsTest extends ReshapedStores {
         restartWithoutReplay();
         awaitMerged(NODES);
         assertConflict();
+    }
+
+    @Test
+    void aRollbackStopsItsLatePrewriteOnAnotherLeaderAndAfterARestart() {
+        start();
+        beginLateWrite();
+        send(
+                key("x"),
+                header -> new RegionRequest.Rollback(header, List.of(late.key()), lateStart, true));
+        run(2);
+        NodeId next = THREE.equals(cluster.leaderOf(key("x"))) ? ONE : THREE;
+        send(key("x"), header -> new RegionRequest.TransferLeader(header, next));
+        await(() -> next.equals(cluster.leaderOf(key("x"))));
+        assertRolledBack();
+        restartWithoutReplay();
+        assertRolledBack();
+    }
+
+    private void assertRolledBack() {
+        assertThat(send(late.key(), header -> prewrite(header, late, lateStart)).error())
+                .isInstanceOf(KeyError.RolledBack.class);
     }
 
     @Test
