@@ -216,11 +216,17 @@ public final class CopyDecoder implements CopyReader {
                     !isData
                             ? null
                             : marked ? CopyHints.BYTE_ORDER_MARK : hint(error, text, isFirst);
-            QuorateException explained = hinted(error, hint);
-            throw error.context() == null
-                    ? explained.withContext(place() + ": " + excerpt(text))
-                    : explained;
+            throw located(hinted(error, hint), place() + ": " + excerpt(text));
         }
+    }
+
+    /// Adds the place in the input below the context of a trigger or function, unless the error names one already.
+    static QuorateException located(QuorateException error, String place) {
+        String inner = error.context();
+        if (inner == null) {
+            return error.withContext(place);
+        }
+        return inner.startsWith("COPY ") ? error : error.withContext(inner + "\n" + place);
     }
 
     private void row(List<@Nullable String> values) {

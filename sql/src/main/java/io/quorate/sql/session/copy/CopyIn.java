@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.RepeatedInsert;
@@ -37,6 +38,10 @@ final class CopyIn implements CopyInSink {
     private final TableDescriptor table;
     private final List<ColumnDescriptor> columns;
     private final Schema schema;
+
+    /// A view's rows count whatever its trigger returns.
+    private final boolean isView;
+
     private final RepeatedInsert insert;
     private final @Nullable CompiledPlan filter;
 
@@ -92,6 +97,7 @@ final class CopyIn implements CopyInSink {
         this.filter = filter;
         this.onEnd = onEnd;
         table = target.table();
+        isView = target.named() instanceof ViewDescriptor;
         columns = target.columns();
         schema = statement.schema();
         format = session.format();
@@ -185,7 +191,7 @@ final class CopyIn implements CopyInSink {
                 return;
             }
             if (load == null) {
-                if (!insertRow()) {
+                if (!insertRow() && !isView) {
                     return;
                 }
             } else {
@@ -193,7 +199,7 @@ final class CopyIn implements CopyInSink {
             }
         } catch (QuorateException error) {
             // A text decoder adds the line itself.
-            throw options.binary() ? error.withContext(line()) : error;
+            throw options.binary() ? CopyDecoder.located(error, line()) : error;
         }
         rows++;
         try {

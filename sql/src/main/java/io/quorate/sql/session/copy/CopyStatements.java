@@ -220,7 +220,13 @@ public final class CopyStatements {
             case TablePart part -> part.table();
             case ViewDescriptor view when view.hasInsteadTrigger(TriggerDescriptor.Event.INSERT) ->
                     view.asTable();
-            case ViewDescriptor _, SystemView _ ->
+            case ViewDescriptor _ ->
+                    throw new QuorateException(
+                                    ErrorCode.WRONG_OBJECT_TYPE,
+                                    "cannot copy to view \"" + relation.name() + "\"")
+                            .withHint(
+                                    "To enable copying to a view, provide an INSTEAD OF INSERT trigger.");
+            case SystemView _ ->
                     throw new QuorateException(
                             ErrorCode.WRONG_OBJECT_TYPE,
                             "cannot copy to \"" + relation.name() + "\"");

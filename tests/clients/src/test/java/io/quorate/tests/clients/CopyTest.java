@@ -18,6 +18,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.copy.CopyManager;
 import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 /// COPY through the driver's CopyManager.
 @ExtendWith(ClusterExtension.class)
@@ -66,6 +67,42 @@ class CopyTest {
             assertThat(Rows.query(connection, "SELECT * FROM copy_twice"))
                     .containsExactly("3|three");
         }
+    }
+
+    @Test
+    void rowsForAViewAllCountAndErrorsOfItsTriggerNameTheirLine() throws SQLException, IOException {
+        try (Connection connection = cluster.connect()) {
+            Rows.execute(
+                    connection,
+                    """
+                    CREATE DOMAIN copy_positive AS int CHECK (VALUE > 0);
+                    CREATE TABLE copy_behind (n copy_positive);
+                    CREATE VIEW copy_view AS SELECT * FROM copy_behind;
+                    CREATE FUNCTION copy_instead() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN \
+                    IF NEW.n = 9 THEN RAISE 'nine'; END IF; \
+                    IF NEW.n > 1 THEN INSERT INTO copy_behind VALUES (NEW.n); END IF; RETURN NULL; END$$
+                    """);
+            String copy = "COPY copy_view FROM STDIN";
+            assertThat(refusalOf(connection, copy, "1\n").getMessage())
+                    .isEqualTo("cannot copy to view \"copy_view\"");
+            Rows.execute(
+                    connection,
+                    "CREATE TRIGGER instead INSTEAD OF INSERT ON copy_view FOR EACH ROW EXECUTE FUNCTION copy_instead()");
+
+            assertThat(copies(connection).copyIn(copy, new StringReader("1\n2\n"))).isEqualTo(2);
+            assertThat(refusalOf(connection, copy, "3\n9\n").getWhere())
+                    .isEqualTo(
+                            "PL/pgSQL function copy_instead() line 1 at RAISE\nCOPY copy_view, line 2: \"9\"");
+            assertThat(refusalOf(connection, copy, "3\n-1\n").getSQLState()).isEqualTo("23514");
+            assertThat(Rows.query(connection, "SELECT * FROM copy_behind")).containsExactly("2");
+        }
+    }
+
+    private static ServerErrorMessage refusalOf(Connection connection, String copy, String data) {
+        return catchThrowableOfType(
+                        PSQLException.class,
+                        () -> copies(connection).copyIn(copy, new StringReader(data)))
+                .getServerErrorMessage();
     }
 
     @Test
