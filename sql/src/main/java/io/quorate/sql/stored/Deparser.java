@@ -42,6 +42,7 @@ public final class Deparser {
     private final List<String> searchPath;
     private final SessionFormat format;
     private final Resolution resolution;
+    private final CitextNames citext;
     private @Nullable QueryDeparser queries;
     private @Nullable TableDescriptor ownTable;
 
@@ -53,6 +54,7 @@ public final class Deparser {
         this.searchPath = searchPath;
         this.format = format;
         this.resolution = resolution;
+        citext = new CitextNames(schema, searchPath, resolution);
     }
 
     /// @param table that the expression belongs to; null for one of a domain
@@ -160,6 +162,10 @@ public final class Deparser {
     }
 
     Node visit(Node node) {
+        return citext.qualified(node, rewritten(node));
+    }
+
+    private Node rewritten(Node node) {
         Node ofQuery = queries == null ? null : queries.visit(node);
         if (ofQuery != null) {
             return ofQuery;

@@ -21,6 +21,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
@@ -109,6 +110,7 @@ public final class IndexChanges {
         hidden.replaceAll(column -> IndexCollations.derived(column, table, session));
         List<ColumnDescriptor> all = new ArrayList<>(table.columns());
         all.addAll(hidden);
+        requireOwnEquality(statement, ids, all);
         long oid = meta.allocateIds(2);
         IndexDescriptor index =
                 new IndexDescriptor(
@@ -203,6 +205,28 @@ public final class IndexChanges {
             add(changes, table, copy, session);
         }
         return copy;
+    }
+
+    /// The operator class of a key is not kept, but one of `text` would change which keys of `citext` are duplicates.
+    ///
+    /// @param ids of the columns of the statement's elements
+    private static void requireOwnEquality(
+            CreateIndex statement, List<Integer> ids, List<ColumnDescriptor> columns) {
+        for (int i = 0; statement.unique() && i < ids.size(); i++) {
+            int id = ids.get(i);
+            QualifiedName written = statement.elements().get(i).operatorClass();
+            if (written != null
+                    && !written.last().startsWith(SqlType.CITEXT.name())
+                    && columns.stream()
+                            .anyMatch(each ->
+                                    each.id() == id && each.type().sameTypeAs(SqlType.CITEXT))) {
+                throw DdlErrors.unsupported(
+                                "a unique index on citext with the operator class "
+                                        + written.last(),
+                                written.position())
+                        .withHint("Index the expression (column::text) instead.");
+            }
+        }
     }
 
     private static ColumnOrder orderOf(IndexElement element) {
