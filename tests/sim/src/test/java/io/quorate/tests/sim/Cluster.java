@@ -251,6 +251,12 @@ public final class Cluster {
         world.machine(node).restart();
     }
 
+    public void losePowerAndRestart(NodeId node) {
+        nodes.remove(node);
+        world.machine(node).losePower();
+        world.machine(node).restart();
+    }
+
     /// Kills a node for good. Its machine stays up for faults, but runs nothing.
     void retire(NodeId node) {
         SimMachine machine = world.machine(node);

@@ -17,11 +17,22 @@ import org.jspecify.annotations.Nullable;
 public final class SqlConversation implements AutoCloseable {
     private final Session session;
     private List<String> following = List.of();
+    private Runnable beforeLookAhead = () -> {};
 
     SqlConversation(Session session) {
         this.session = session;
         ((PipelinedSession) session)
-                .setPipeline(_ -> following.stream().map(Pipeline.Upcoming::of).iterator());
+                .setPipeline(_ -> {
+                    Runnable due = beforeLookAhead;
+                    beforeLookAhead = () -> {};
+                    due.run();
+                    return following.stream().map(Pipeline.Upcoming::of).iterator();
+                });
+    }
+
+    /// Runs once, in the session's thread, when it next asks for the rest of a pipeline.
+    public void beforeLookAhead(Runnable action) {
+        beforeLookAhead = action;
     }
 
     /// Carries out one statement and returns its rows; after an error the session is at its sync

@@ -21,6 +21,7 @@ import io.quorate.txn.api.Transaction;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /// A simulated cluster whose connections a test drives one statement at a time.
@@ -32,6 +33,24 @@ final class Scenario implements AutoCloseable {
     /// Has the nodes run a release that supports these versions. To be called before the first connection.
     void startAs(VersionRange versions) {
         cluster.startAs(versions);
+    }
+
+    /// Restarts the nodes as this release, and waits for its cluster version.
+    void upgrade() {
+        Cluster.NODES.forEach(node -> cluster.restartAs(node, VersionRange.SUPPORTED));
+        BooleanSupplier isUpgraded =
+                () ->
+                        cluster.isOpen()
+                                && Cluster.NODES.stream()
+                                        .allMatch(node ->
+                                                cluster.node(node).env().clusterVersion()
+                                                        == VersionRange.SUPPORTED.newest());
+        assertThat(world.runUntil(isUpgraded, Duration.ofMinutes(1))).isTrue();
+    }
+
+    /// Of all nodes at once. Earlier connections are dead afterwards.
+    void losePowerAndRestart() {
+        Cluster.NODES.forEach(cluster::losePowerAndRestart);
     }
 
     Connection connect(int gateway) {
@@ -166,6 +185,14 @@ final class Scenario implements AutoCloseable {
 
         void pipeline(List<String> statements) {
             world.call(env, () -> sql.pipeline(statements));
+        }
+
+        /// The rest of the next pipeline arrives late, and something happens meanwhile.
+        void delayLookAhead(Runnable meanwhile, Duration delay) {
+            sql.beforeLookAhead(() -> {
+                meanwhile.run();
+                env.tasks().sleepNanos(delay.toNanos());
+            });
         }
 
         Promise<String> start(String script) {

@@ -1,0 +1,102 @@
+package io.quorate.tests.sim.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Promise;
+import io.quorate.tests.sim.schema.Scenario.Connection;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// ADMIN UPGRADE PARTITIONS loses power later and later, until it ends. Each table is whole in between, in its old form or
+/// its new one.
+final class PartitionUpgradeTest {
+    private static final List<String> TABLES = List.of("early", "late");
+    private static final double GROWTH = Boolean.getBoolean("quorate.full") ? 1.1 : 4;
+
+    private final Scenario scenario = new Scenario();
+    private int rows = 30;
+
+    @AfterEach
+    void close() {
+        scenario.close();
+    }
+
+    @Test
+    void goesOnAfterEachLossOfPower() {
+        scenario.startAs(new VersionRange(2, 2));
+        for (String table : TABLES) {
+            scenario.connect(1)
+                    .run(
+                            """
+                            CREATE TABLE @ (id int, k int, PRIMARY KEY (id, k)) PARTITION BY LIST (k); \
+                            CREATE TABLE @_0 PARTITION OF @ FOR VALUES IN (0); \
+                            CREATE TABLE @_1 PARTITION OF @ FOR VALUES IN (1); CREATE INDEX ON @ (k); \
+                            INSERT INTO @ SELECT i, i % 2 FROM generate_series(1, 30) i\
+                            """
+                                    .replace("@", table));
+        }
+        scenario.upgrade();
+
+        // A writer holds it up between the tables.
+        Promise<String> upgrade = startBehind(scenario.connect(1));
+        scenario.losePowerAndRestart();
+        assertThat(upgrade.isDone()).isFalse();
+        assertThat(checkAndWrite()).isEqualTo(1);
+
+        int losses = 0;
+        for (double millis = 4; ; millis *= GROWTH) {
+            Connection writer = scenario.connect(1);
+            upgrade = startBehind(writer);
+            writer.run("ROLLBACK");
+            if (scenario.world.runUntil(upgrade::isDone, Duration.ofMillis((long) millis))) {
+                break;
+            }
+            scenario.losePowerAndRestart();
+            losses++;
+            if (checkAndWrite() == TABLES.size()) {
+                // Only the answer was lost.
+                upgrade = scenario.connect(2).start("ADMIN UPGRADE PARTITIONS");
+                break;
+            }
+        }
+
+        assertThat(losses).isPositive();
+        assertThat(scenario.promptly(upgrade)).isEmpty();
+        assertThat(checkAndWrite()).isEqualTo(TABLES.size());
+    }
+
+    /// Starts the upgrade, and returns when it waits for a new transaction that writes the last table.
+    private Promise<String> startBehind(Connection writer) {
+        writer.run("BEGIN; INSERT INTO late VALUES (0, 0)");
+        Promise<String> upgrade = scenario.connect(2).start("ADMIN UPGRADE PARTITIONS");
+        for (int looks = 0;
+                writer.query(
+                                "SELECT pid FROM pg_locks WHERE NOT granted AND relation = 'late'::regclass")
+                        .isEmpty();
+                looks++) {
+            assertThat(looks).as("the upgrade reaches the last table").isLessThan(100);
+            scenario.world.runFor(Duration.ofMillis(200));
+        }
+        return upgrade;
+    }
+
+    /// Returns how many tables have partitions with their own storage.
+    private long checkAndWrite() {
+        Connection client = scenario.connect(3);
+        rows++;
+        for (String table : TABLES) {
+            client.run("INSERT INTO %s VALUES (%d, %d)".formatted(table, rows, rows % 2));
+            assertThat(client.query("SELECT count(*), sum(id) FROM " + table))
+                    .isEqualTo(rows + "|" + rows * (rows + 1) / 2);
+            assertThat(client.query("SELECT count(*) FROM " + table + "_0"))
+                    .isEqualTo("" + rows / 2);
+            assertThat(client.query("ADMIN CHECK TABLE " + table)).isEmpty();
+        }
+        return TABLES.stream()
+                .filter(table -> client.query("EXPLAIN TABLE " + table).contains(table + "_1"))
+                .count();
+    }
+}
