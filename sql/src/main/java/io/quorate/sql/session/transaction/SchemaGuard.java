@@ -136,17 +136,15 @@ public final class SchemaGuard {
 
     /// Pins the tables of a statement that is about to be forwarded; its delegate checks the plan at the snapshot. False if
     /// they are being changed.
+    ///
+    /// The tables may have newer versions by now. A job misses this writer only if it has looked for lock holders already,
+    /// which it does once all nodes have its version. The delegate then refuses the statement, and the pins go.
     public boolean admitForwarded(
             Schema bound, List<TableDescriptor> scanned, List<TableDescriptor> changed) {
         if (pin != null) {
             pin.requireValidIn(bound.catalog(), _ -> false);
         }
         List<TableDescriptor> written = shared(bound, lockedAmong(changed));
-        // A version may have come while the locks were requested. Its job has not waited for this
-        // writer.
-        if (!areIn(schemas.catalog(), written)) {
-            return false;
-        }
         noteReads(bound, scanned);
         noteReads(bound, written);
         return pinAll(written);
