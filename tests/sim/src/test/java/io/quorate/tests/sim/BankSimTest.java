@@ -19,7 +19,7 @@ class BankSimTest {
     void moneyIsNeitherMadeNorLostUnderFaults() {
         LongAdder swept = new LongAdder();
         LongAdder splits = new LongAdder();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 8)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 6)
                 .run(seed -> {
                     BankRun.Outcome outcome = BankRun.run(seed, Switches.NONE);
                     swept.add(outcome.swept());

@@ -166,10 +166,11 @@ public final class Cluster {
         this(world, switches, SplitConfig.STANDARD, clients);
     }
 
-    /// Limits that make regions split and merge all the time, for one seed in three; else the standard ones.
+    /// Limits that make regions split and merge all the time for every third seed, so that even a short run has one;
+    /// else the standard ones.
     static SplitConfig drawSplits(SimWorld world) {
         SimRandom random = world.random("splits");
-        return random.nextInt(3) == 0
+        return world.seed() % 3 == 1
                 ? new SplitConfig(
                         random.between(1_000, 4_000),
                         random.nextInt(20),
@@ -347,13 +348,10 @@ public final class Cluster {
                 .sum();
     }
 
-    /// How many splits by size or load the nodes made in their present lives.
+    /// How many splits by size or load the nodes made, also before they were restarted.
     long automaticSplits() {
-        return nodes.values().stream()
-                .mapToLong(node ->
-                        metric(node, "quorate_region_size_splits_total")
-                                + metric(node, "quorate_region_load_splits_total"))
-                .sum();
+        return everCounted("quorate_region_size_splits_total")
+                + everCounted("quorate_region_load_splits_total");
     }
 
     private static long votes(Node node) {
