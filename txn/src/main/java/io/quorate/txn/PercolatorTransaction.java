@@ -20,6 +20,7 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.NestedWrites;
 import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.internal.ConstraintTransaction;
 import io.quorate.txn.internal.InsertChecks;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// A transaction as its session uses it. This class keeps the boundaries of statements and savepoints, and hands the
 /// rest to its parts: [TransactionLifetime], [Snapshots], [TransactionReads], [RowLocking], [TransactionWrites] and
 /// [TransactionEnd]. Each of them uses only those named before it.
-final class PercolatorTransaction implements InternalTransaction, InsertChecks {
+final class PercolatorTransaction
+        implements InternalTransaction, InsertChecks, ConstraintTransaction {
     private static final TransactionOptions READ_ONLY =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, true, true, 0);
 
@@ -446,6 +448,23 @@ final class PercolatorTransaction implements InternalTransaction, InsertChecks {
     @Override
     public void changesKeyOf(ByteSlice key) {
         locking.changesKeyOf(key);
+    }
+
+    // Constraints.
+
+    @Override
+    public <T extends @Nullable Object> T atLatest(Supplier<T> check) {
+        return new ConstraintReads(parts, locking, reads).atLatest(check);
+    }
+
+    @Override
+    public void guard(List<ByteSlice> keys, RowLock mode) {
+        new ConstraintReads(parts, locking, reads).guard(keys, mode);
+    }
+
+    @Override
+    public void requireVisible(ByteSlice key) {
+        new ConstraintReads(parts, locking, reads).requireVisible(key);
     }
 
     // Writing.

@@ -85,6 +85,21 @@ final class Snapshots {
         return chosen;
     }
 
+    /// A snapshot for a constraint check, which SERIALIZABLE does not validate. It is the statement's own at READ COMMITTED,
+    /// unless that is before `least`; otherwise a new one.
+    StatementView.Snapshot forCheck(Timestamp least) {
+        if (isPerStatement && !least.isAfter(timestamp())) {
+            return snapshot();
+        }
+        if (isShared) {
+            throw Conflicts.newerRow(false);
+        }
+        lifetime.start();
+        markAheadOfOracle();
+        Timestamp now = services.oracle().next();
+        return new StatementView.Snapshot(now, newReader(now, null));
+    }
+
     /// Reads at the snapshot of the root transaction. What would replace it fails with SERIALIZATION_FAILURE.
     void share(Timestamp timestamp) {
         choose(timestamp);

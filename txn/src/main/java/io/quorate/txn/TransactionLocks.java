@@ -179,12 +179,15 @@ final class TransactionLocks {
     /// @param read at which the row was read
     void note(ByteSlice key, RowLock mode, Timestamp read) {
         HeldLock before = noted.get(key);
-        if (before == null || !before.mode().covers(mode)) {
+        HeldLock after =
+                before == null
+                        ? new HeldLock(mode, read)
+                        : new HeldLock(
+                                mode.orStronger(before.mode()),
+                                Timestamp.min(before.since(), read));
+        if (!after.equals(before)) {
             buffer.countLock(key);
-            noted.put(
-                    key,
-                    new HeldLock(
-                            mode, before == null ? read : Timestamp.min(before.since(), read)));
+            noted.put(key, after);
         }
     }
 
@@ -221,6 +224,26 @@ final class TransactionLocks {
                     }
                 });
         return rows;
+    }
+
+    /// Locks keys in their order, also those that have a newer conflicting commit. Returns whether any has one.
+    boolean takeDespiteNewer(Collection<ByteSlice> keys, HeldLock wanted) {
+        keys.forEach(buffer::countLock);
+        boolean metNewer = false;
+        for (Map.Entry<Optional<HeldLock>, List<ByteSlice>> some : byLock(keys).entrySet()) {
+            HeldLock weaker = some.getKey().orElse(null);
+            metNewer |=
+                    send(
+                                    some.getValue(),
+                                    wanted,
+                                    weaker,
+                                    OnNewer.LOCK_ALL,
+                                    WaitPolicy.WAIT,
+                                    true,
+                                    null)
+                            .metNewer();
+        }
+        return metNewer;
     }
 
     /// Locks the newest version of a key that has no lock yet, if there is one, and returns it.

@@ -1,0 +1,33 @@
+package io.quorate.txn.internal;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.RowLock;
+import io.quorate.txn.api.Transaction;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction that can check a constraint against rows that are newer than its snapshot.
+///
+/// Writers whose rows could conflict [#guard] a common key in conflicting modes. If such a writer commits after a check's
+/// read timestamp and before this transaction, this transaction's commit fails, also if a leader has lost the lock.
+public interface ConstraintTransaction {
+    static ConstraintTransaction of(Transaction transaction) {
+        return (ConstraintTransaction) transaction;
+    }
+
+    /// Runs a check that only reads and guards. It sees all of the transaction's writes, and all commits before its
+    /// statement or before one of its locks. SERIALIZABLE does not validate its reads.
+    ///
+    /// If a guarded key has a newer commit, only the check runs again, on a later snapshot, at every isolation level.
+    <T extends @Nullable Object> T atLatest(Supplier<T> check);
+
+    /// Inside [#atLatest], locks keys without reading them. An optimistic transaction only notes them for its commit.
+    ///
+    /// @param keys in ascending order
+    void guard(List<ByteSlice> keys, RowLock mode);
+
+    /// For a key that a check found and that decides the statement's result. It counts as read, and a transaction with
+    /// a single snapshot fails if that lacks the key.
+    void requireVisible(ByteSlice key);
+}
