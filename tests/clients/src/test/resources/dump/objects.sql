@@ -208,6 +208,18 @@ CREATE INDEX ON directory (other COLLATE sales.numbers DESC, code COLLATE "C");
 CREATE VIEW last_entry AS SELECT max(name) AS name, max(other COLLATE sales.numbers) AS other FROM directory;
 INSERT INTO directory VALUES ('Ärmel', 'a10', 'x', 'b10'), ('becker', 'a9', 'y', 'b9'), ('Zander', 'a1', 'z', 'b1');
 
+CREATE EXTENSION btree_gist;
+CREATE TABLE reservation (
+    room int,
+    starts date,
+    ends date,
+    code text,
+    EXCLUDE USING gist (daterange(starts, ends, '[]') WITH &&, room WITH =) INCLUDE (code) WHERE (room > 0) INITIALLY DEFERRED,
+    CONSTRAINT one_code EXCLUDE (lower(code) DESC WITH =)
+);
+INSERT INTO reservation VALUES (1, '2030-01-01', '2030-01-03', 'a'), (1, '2030-01-04', NULL, 'b');
+COMMENT ON CONSTRAINT one_code ON reservation IS 'whatever the case';
+
 CREATE POLICY known ON note AS RESTRICTIVE FOR SELECT USING (id IN (SELECT s.id FROM shard s) OR body = 'ok'::mood::text);
 CREATE POLICY own_notes ON note TO dump_reader, dump_owner USING (author = current_user) WITH CHECK (sales.taxed(pages) < 50);
 CREATE POLICY low ON shard FOR SELECT USING (id < 10);

@@ -148,7 +148,8 @@ public enum ErrorCode {
     NO_DATA_FOUND("P0002", Retry.NEVER),
     TOO_MANY_ROWS("P0003", Retry.NEVER),
     ASSERT_FAILURE("P0004", Retry.NEVER),
-    ERROR_IN_ASSIGNMENT("22005", Retry.NEVER);
+    ERROR_IN_ASSIGNMENT("22005", Retry.NEVER),
+    EXCLUSION_VIOLATION("23P01", Retry.NEVER);
 
     private final String sqlState;
     private final Retry retry;

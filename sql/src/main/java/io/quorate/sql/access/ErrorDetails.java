@@ -1,5 +1,6 @@
 package io.quorate.sql.access;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
@@ -43,6 +44,13 @@ public final class ErrorDetails {
         }
         QuorateException bare =
                 new QuorateException(error.code(), error.message()).withObject(error.object());
+        if (error.code() == ErrorCode.EXCLUSION_VIOLATION) {
+            bare =
+                    bare.withDetail(
+                            error.message().startsWith("could not create")
+                                    ? "Key conflicts exist."
+                                    : "Key conflicts with existing key.");
+        }
         String context = error.context();
         return context == null ? bare : bare.withContext(context);
     }

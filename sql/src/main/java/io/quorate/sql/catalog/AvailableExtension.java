@@ -52,6 +52,7 @@ public enum AvailableExtension {
                     "citext_smaller",
                     "citext_larger")),
     BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN", Set.of()),
+    BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST", Set.of()),
     HSTORE(
             "hstore",
             "1.8",

@@ -31,11 +31,13 @@ public final class DefaultNames {
         }
         List<String> columns =
                 IndexDescriptor.columnNames(
-                        table.columnsOf(index).stream().map(ColumnDescriptor::name).toList());
+                        table.columnsOf(index.asDeclared()).stream()
+                                .map(ColumnDescriptor::name)
+                                .toList());
         return choose(
                 partition,
                 String.join("_", columns),
-                index.constraint() == null ? "idx" : "key",
+                index.constraint() == null ? "idx" : index.isExclusion() ? "excl" : "key",
                 isFree);
     }
 

@@ -49,6 +49,23 @@ public sealed interface IndexAttribute {
         public static final IcuVersion CURRENT = new IcuVersion(IcuLocale.VERSION);
     }
 
+    /// The index serves an EXCLUDE constraint. Its columns are those compared by `=`, then those compared by `&&`.
+    ///
+    /// @param isGist whether it was declared `USING gist`; it is an ordered index all the same
+    /// @param equalities how many columns are compared by `=`
+    /// @param declared for each element of the constraint, its position in the index
+    record Exclusion(boolean isGist, int equalities, List<Integer> declared)
+            implements IndexAttribute {
+        public Exclusion {
+            declared = List.copyOf(declared);
+        }
+
+        /// @param element counted from 0, as declared
+        public String operator(int element) {
+            return declared.get(element) < equalities ? "=" : "&&";
+        }
+    }
+
     /// The operator class of an index column.
     ///
     /// @param options as `name=value`; they are only shown

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param predicateId the hidden column that is true for the rows that a partial index holds, 0 for all
 /// @param unique whether there is at most one entry for the same values, at any time
 /// @param includedIds columns that entries hold besides, without an order; the primary index holds all anyway
-/// @param constraint the name of the UNIQUE or PRIMARY KEY constraint it serves, null for a plain
+/// @param constraint the name of the UNIQUE, PRIMARY KEY or EXCLUDE constraint it serves, null for a plain
 ///     index
 /// @param orders one for each of `columnIds`; always ascending in the primary index
 public record IndexDescriptor(
@@ -302,7 +302,24 @@ public record IndexDescriptor(
 
     /// Whether two rows must not have the same values in it when the transaction commits.
     public boolean isDistinct() {
-        return unique || constraint != null;
+        return unique || (constraint != null && !isExclusion());
+    }
+
+    /// Whether it serves an EXCLUDE constraint.
+    public boolean isExclusion() {
+        return attribute(IndexAttribute.Exclusion.class) != null;
+    }
+
+    /// With its columns in the order in which they were declared. Only for showing: it describes no stored entries.
+    public IndexDescriptor asDeclared() {
+        IndexAttribute.Exclusion exclusion = attribute(IndexAttribute.Exclusion.class);
+        if (exclusion == null) {
+            return this;
+        }
+        return RecordCopy.of(withOrders(exclusion.declared().stream().map(orders::get).toList()))
+                .set(IndexDescriptor::columnIds)
+                .to(exclusion.declared().stream().map(columnIds::get).toList())
+                .build();
     }
 
     /// Whether it has entries only for the rows that satisfy a condition.

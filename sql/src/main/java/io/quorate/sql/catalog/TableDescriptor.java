@@ -85,6 +85,7 @@ public record TableDescriptor(
     public boolean isCheckedByItself() {
         return foreignKeys.isEmpty()
                 && triggers.isEmpty()
+                && exclusions().isEmpty()
                 && indexes().stream().noneMatch(index -> index.deferral().isDeferrable());
     }
 
@@ -163,6 +164,11 @@ public record TableDescriptor(
         return Stream.concat(index.columnIds().stream(), index.includedIds().stream())
                 .map(id -> columns.get(positionOf(id)))
                 .toList();
+    }
+
+    /// The indexes of its EXCLUDE constraints.
+    public List<IndexDescriptor> exclusions() {
+        return secondary.stream().filter(IndexDescriptor::isExclusion).toList();
     }
 
     /// Every index, the primary one first.

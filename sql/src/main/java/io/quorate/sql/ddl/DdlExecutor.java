@@ -40,6 +40,7 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.table.Dependents;
+import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.ddl.table.IdBlock;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
@@ -189,6 +190,9 @@ public final class DdlExecutor {
                     parents,
                     builder.inheritedColumns());
         }
+        ExclusionChanges exclusions = new ExclusionChanges(indexes, session);
+        builder.exclusions()
+                .forEach(each -> exclusions.add(each, TableChanges.current(changes, bound)));
         copied.forEach(like -> like.copyComments(bound, changes));
         copied.forEach(like -> like.copyExpressionIndexes(bound, indexes, session));
         return TableChanges.current(changes, bound);

@@ -31,6 +31,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.ddl.table.Dependents;
+import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.PartitionChanges;
 import io.quorate.sql.ddl.table.TableChanges;
@@ -456,6 +457,11 @@ final class Drops {
                 .forEach(type -> addUses(type, schema));
         addUsersOfUnaccent(schema);
         configurations.forEach(each -> dependents.addUsers(each.oid(), 0, described(each)));
+        if (extensions.stream()
+                .map(AvailableExtension::of)
+                .anyMatch(AvailableExtension.BTREE_GIST::equals)) {
+            ExclusionChanges.addUsersOfExtension(dependents, session);
+        }
         dependents.judge(what(), statement.cascade());
         tables.values().forEach(table -> session.refusePending(table, "DROP TABLE"));
         List<TableDescriptor> referring = new ArrayList<>(dependents.tables());

@@ -9,7 +9,9 @@ import io.quorate.sql.plan.PlanNode;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// Runs a transaction's [DeferredChecks], and throws the first violation.
 public final class DeferredChecker {
@@ -27,7 +29,7 @@ public final class DeferredChecker {
     }
 
     /// The checks come from many plans. Only NO ACTION is deferrable, so all that they run is the search for
-    /// referring rows.
+    /// referring rows, and the index expressions that the error of an exclusion constraint shows.
     private static void check(ConstraintChecks checks, ExecutionContext context) {
         Set<PlanNode> searches = Collections.newSetFromMap(new IdentityHashMap<>());
         List<PlanNode> plans =
@@ -35,7 +37,14 @@ public final class DeferredChecker {
                         .map(gone -> gone.dependent().rows())
                         .filter(searches::add)
                         .toList();
+        Map<Long, PlanNode.ChangedTable> excluding = new TreeMap<>();
+        checks.distinct().stream()
+                .filter(check -> check.index().isExclusion())
+                .forEach(check -> excluding.put(check.constraintOid(), check.table()));
+        List<PlanNode.GeneratedColumn> generated =
+                excluding.values().stream().flatMap(table -> table.generated().stream()).toList();
         ConstraintChecker.checkQueued(
-                Operators.frame(context.withoutDeferral(), PlanCompiler.compile(plans), checks));
+                Operators.frame(
+                        context.withoutDeferral(), PlanCompiler.compile(plans, generated), checks));
     }
 }

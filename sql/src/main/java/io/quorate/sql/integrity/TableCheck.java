@@ -1,16 +1,21 @@
 package io.quorate.sql.integrity;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorObject;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exclusion.Conflict;
+import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.Transaction;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -63,5 +68,24 @@ public final class TableCheck {
         }
         lookups.flush();
         indexes.forEach(IndexCheck::finish);
+        table.exclusions().forEach(index -> checkExclusion(rows, index, revalidation));
+    }
+
+    private void checkExclusion(
+            CheckedRows rows,
+            IndexDescriptor index,
+            UnaryOperator<@Nullable Object[]> revalidation) {
+        Conflict conflict = new ExclusionIndex(rows.rows(), index).findConflict(transaction);
+        if (conflict == null) {
+            return;
+        }
+        Consumer<@Nullable Object[]> hiddenColumns =
+                row -> System.arraycopy(revalidation.apply(row), 0, row, 0, row.length);
+        TableDescriptor table = rows.table();
+        throw rows.corrupt("exclusion constraint \"" + index.name() + "\" is violated")
+                .withDetail(
+                        conflict.detail(
+                                new Conflict.Display(transaction, hiddenColumns, schema, format)))
+                .withObject(ErrorObject.ofConstraint(table.schema(), table.name(), index.name()));
     }
 }

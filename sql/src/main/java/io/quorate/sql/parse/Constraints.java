@@ -226,11 +226,7 @@ final class Constraints {
             include = grammar.names.bracketedNames();
         }
         List<Option> storage = grammar.options.storage();
-        Name tablespace = null;
-        if (tokens.accept("using", "index")) {
-            tokens.expect("tablespace");
-            tablespace = tokens.name();
-        }
+        Name tablespace = indexTablespace();
         return new Constraint.Key(
                 name,
                 primary,
@@ -318,10 +314,29 @@ final class Constraints {
             operators.add(grammar.names.operator());
         } while (tokens.accept(","));
         tokens.expect(")");
-        grammar.options.storage();
+        List<Name> include = tokens.accept("include") ? grammar.names.bracketedNames() : List.of();
+        List<Option> storage = grammar.options.storage();
+        Name tablespace = indexTablespace();
         Expression where = tokens.accept("where") ? bracketed() : null;
         return new Constraint.Exclude(
-                name, method, elements, operators, where, deferral(), position);
+                name,
+                method,
+                elements,
+                operators,
+                include,
+                storage,
+                tablespace,
+                where,
+                keyDeferral("EXCLUDE"),
+                position);
+    }
+
+    private @Nullable Name indexTablespace() {
+        if (!tokens.accept("using", "index")) {
+            return null;
+        }
+        tokens.expect("tablespace");
+        return tokens.name();
     }
 
     private Expression bracketed() {

@@ -92,7 +92,7 @@ public final class SystemCatalog {
                         types,
                         schema -> definitions(schema, List.of(), SessionFormat.DEFAULT))
                 .register(contents);
-        new IndexFamily(types).register(contents);
+        new IndexFamily(types, functions.operators()).register(contents);
         new TypeFamily(types).register(contents);
         CollationFamily.register(contents);
         new RoutineFamily(functions).register(contents);

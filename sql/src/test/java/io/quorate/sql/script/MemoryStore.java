@@ -6,6 +6,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.QuorateSql;
 import io.quorate.tso.api.Timestamp;
@@ -15,6 +16,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.ConstraintTransaction;
 import io.quorate.txn.internal.NestingTransaction;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -83,7 +85,8 @@ final class MemoryStore implements TransactionManager {
         return Outcome.COMMITTED;
     }
 
-    private final class MemoryTransaction implements Transaction, NestingTransaction {
+    private final class MemoryTransaction
+            implements Transaction, NestingTransaction, ConstraintTransaction {
         private final Timestamp start;
         private final boolean isOptimistic;
         // Empty for a deleted key.
@@ -143,6 +146,27 @@ final class MemoryStore implements TransactionManager {
 
         private TreeMap<ByteSlice, Optional<ByteSlice>> shown() {
             return earlier == null ? writes : earlier;
+        }
+
+        @Override
+        public <T extends @Nullable Object> T atLatest(Supplier<T> check) {
+            TreeMap<ByteSlice, Optional<ByteSlice>> outer = earlier;
+            earlier = null;
+            try {
+                return check.get();
+            } finally {
+                earlier = outer;
+            }
+        }
+
+        @Override
+        public void guard(List<ByteSlice> keys, RowLock mode) {
+            // Nothing conflicts here.
+        }
+
+        @Override
+        public void requireVisible(ByteSlice key) {
+            // There are no snapshots.
         }
 
         @Override

@@ -9,6 +9,9 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.RangeTypes;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import java.util.List;
@@ -148,6 +151,22 @@ final class TableCheckTest {
         assertThat(answer("REINDEX DATABASE other")).startsWith("ERROR 0A000");
         assertThat(answer("BEGIN; SET CONSTRAINTS ALL DEFERRED; UPDATE t SET d = 'same'; " + CHECK))
                 .contains("ERROR 55006");
+    }
+
+    @Test
+    void findsRowsThatViolateAnExclusionConstraint() {
+        Statements.run(
+                session,
+                """
+                DROP TABLE t;
+                CREATE TABLE t (id text PRIMARY KEY, r int4range, EXCLUDE USING gist (r WITH &&));
+                INSERT INTO t VALUES ('a', '[1,5)'), ('b', '[7,9)')
+                """);
+        assertConsistent();
+        Object range = TypeText.decode(RangeTypes.INT4RANGE, "[4,6)", SessionFormat.DEFAULT);
+        assertThat(checkWith("c", range))
+                .contains("ERROR XX001", "exclusion constraint \"t_r_excl\" is violated")
+                .contains("Key (r)=([1,5)) conflicts with key (r)=([4,6)).");
     }
 
     /// The result of the check while `t` has one more row, with all its index entries.

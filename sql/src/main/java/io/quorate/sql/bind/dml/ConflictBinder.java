@@ -80,10 +80,17 @@ final class ConflictBinder {
         }
         List<IndexDescriptor> arbiters =
                 switch (target) {
-                    case null -> uniqueIndexes();
+                    case null ->
+                            Stream.concat(uniqueIndexes().stream(), table.exclusions().stream())
+                                    .toList();
                     case ConflictTarget.Columns columns -> inferred(columns, insert.alias());
                     case ConflictTarget.Constraint constraint -> List.of(named(constraint.name()));
                 };
+        if (!clause.doNothing() && arbiters.stream().anyMatch(IndexDescriptor::isExclusion)) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    "ON CONFLICT DO UPDATE not supported with exclusion constraints");
+        }
         TableTree tree = changed.tree();
         // Without a target, the unique indexes that only a partition has decide too.
         Stream<IndexDescriptor> ofPartitions =

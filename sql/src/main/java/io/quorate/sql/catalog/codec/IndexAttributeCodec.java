@@ -10,6 +10,7 @@ import java.util.List;
 /// An index attribute as a tag and its fields. An unknown tag is an error: no attribute is safe to ignore.
 final class IndexAttributeCodec {
     private static final int INVERTED = 1;
+    private static final int EXCLUSION = 2;
     private static final int ICU_VERSION = 3;
 
     private IndexAttributeCodec() {}
@@ -26,6 +27,13 @@ final class IndexAttributeCodec {
                 DescriptorCodec.writeList(inverted.classes(), out, IndexAttributeCodec::writeClass);
                 writeStrings(inverted.options(), out);
             }
+            case IndexAttribute.Exclusion exclusion -> {
+                out.putByte(EXCLUSION);
+                out.putBoolean(exclusion.isGist());
+                out.putVarInt(exclusion.equalities());
+                DescriptorCodec.writeList(
+                        exclusion.declared(), out, (each, to) -> to.putVarInt(each));
+            }
         }
     }
 
@@ -38,6 +46,11 @@ final class IndexAttributeCodec {
                             DescriptorCodec.readList(in, IndexAttributeCodec::readClass),
                             readStrings(in));
             case ICU_VERSION -> new IndexAttribute.IcuVersion(in.getString());
+            case EXCLUSION ->
+                    new IndexAttribute.Exclusion(
+                            in.getBoolean(),
+                            in.getVarInt(),
+                            DescriptorCodec.readList(in, ByteReader::getVarInt));
             default -> throw new CorruptBytes("index attribute " + tag);
         };
     }

@@ -12,6 +12,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.exclusion.Conflict;
+import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.Keys;
@@ -67,6 +69,22 @@ public final class Backfill {
                 Cancellation.step();
                 check.accept(rows.decode(row.key(), row.value()));
             }
+        }
+    }
+
+    /// Throws 23P01 if the entries that were written for an exclusion constraint violate it.
+    public static void checkExclusion(
+            TableDescriptor table, IndexDescriptor index, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        Conflict conflict =
+                new ExclusionIndex(new TableRows(table), index).findConflict(changes.transaction());
+        if (conflict != null) {
+            throw conflict.ofExistingRows(
+                    new Conflict.Display(
+                            changes.transaction(),
+                            session.hiddenColumns(table),
+                            changes.known(),
+                            session.format()));
         }
     }
 

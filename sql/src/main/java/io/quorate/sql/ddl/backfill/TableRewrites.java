@@ -31,6 +31,7 @@ public final class TableRewrites {
                 after.withColumns(columns, after.nextColumnId())
                         .withStorage(session.changes().newId());
         new Backfill(session).rewrite(before, moved, session.conversion(before, moved, using));
+        moved.exclusions().forEach(index -> Backfill.checkExclusion(moved, index, session));
         session.changes().put(moved.withStatistics(keptStatistics(before, after, using)));
     }
 

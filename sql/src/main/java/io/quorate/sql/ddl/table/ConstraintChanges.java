@@ -47,6 +47,10 @@ public final class ConstraintChanges {
                     key, IndexAdoption.find(key, key.usingIndex(), table, session), table, session);
             return;
         }
+        if (add.constraint() instanceof Constraint.Exclude exclude) {
+            new ExclusionChanges(indexes, session).add(exclude, table);
+            return;
+        }
         builder.constraint(add.constraint());
         for (TableBuilder.Key key : builder.keys()) {
             PartitionChanges.checkKey(
@@ -221,7 +225,11 @@ public final class ConstraintChanges {
         checks.removeIf(check -> check.name().equals(name));
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.removeIf(index -> name.equals(index.constraint()));
-        changes.put(table.withSecondary(secondary).withChecks(checks).withForeignKeys(keys));
+        changes.put(
+                table.withSecondary(secondary)
+                        .withChecks(checks)
+                        .withForeignKeys(keys)
+                        .withoutUnusedColumns());
     }
 
     /// The views that group by the primary key and select columns that it determines.

@@ -94,6 +94,13 @@ public final class Dependents {
                 .toList();
     }
 
+    void add(ExpressionUse use, String on) {
+        if (!isGoing(use)) {
+            expressions.add(use);
+            note(use.description(), on);
+        }
+    }
+
     public void add(RoutineDescriptor routine, String on) {
         if (goingObjects.add(routine.oid())) {
             routines.add(routine);

@@ -199,7 +199,7 @@ public final class IndexChanges {
                                             .toList())
                             .compatibleWith(partition));
         } else {
-            if (copy.deferral().isDeferrable()) {
+            if (copy.isDistinct() && copy.deferral().isDeferrable()) {
                 refuseDuplicates(table, copy, session);
             }
             add(changes, table, copy, session);
@@ -405,7 +405,7 @@ public final class IndexChanges {
     }
 
     /// What the columns of the index are called: expressions by their function, or `expr`.
-    private static List<String> columnNames(CreateIndex statement) {
+    static List<String> columnNames(CreateIndex statement) {
         return IndexDescriptor.columnNames(
                 Stream.concat(statement.elements().stream(), statement.include().stream())
                         .map(element ->

@@ -113,7 +113,7 @@ public final class LikeClause {
         }
         if (includes("INDEXES")) {
             for (IndexDescriptor index : table.validIndexes()) {
-                if (!index.columnIds().isEmpty() && !hasExpressions(table, index)) {
+                if (!index.columnIds().isEmpty() && !isCopiedLast(table, index)) {
                     copyIndex(table, index, builder);
                 }
             }
@@ -175,12 +175,13 @@ public final class LikeClause {
         }
     }
 
-    private static boolean hasExpressions(TableDescriptor table, IndexDescriptor index) {
+    private static boolean isCopiedLast(TableDescriptor table, IndexDescriptor index) {
         return index.isPartial()
+                || index.isExclusion()
                 || table.columnsOf(index).stream().anyMatch(ColumnDescriptor::isHidden);
     }
 
-    /// The partial and expression indexes with their comments, once the new table is there.
+    /// The partial and expression indexes and exclusion constraints with their comments, once the new table is there.
     public void copyExpressionIndexes(
             TableDescriptor made, IndexChanges indexes, DdlSession session) {
         if (!includes("INDEXES") || !(source instanceof TableDescriptor table)) {
@@ -188,9 +189,10 @@ public final class LikeClause {
         }
         SchemaTransaction changes = session.changes();
         for (IndexDescriptor index : table.validIndexes()) {
-            if (!hasExpressions(table, index)) {
+            if (!isCopiedLast(table, index)) {
                 continue;
             }
+            ExclusionChanges.refuseCopyToPartitioned(index, made);
             IndexDescriptor copy =
                     indexes.copy(index, table, TableChanges.current(changes, made), false, session);
             PartitionChanges.checkKeys(TableChanges.current(changes, made));
@@ -256,7 +258,7 @@ public final class LikeClause {
                 }
             }
             IndexDescriptor index = table.index(target.objectOid());
-            if (index != null && !hasExpressions(table, index)) {
+            if (index != null && !isCopiedLast(table, index)) {
                 return made.indexes().stream()
                         .filter(each -> isCopy(made, each, table, index))
                         .map(each -> new CommentTarget(target.classOid(), each.oid(), 0))

@@ -71,6 +71,7 @@ public final class TableBuilder {
     private final List<PendingCheck> checks = new ArrayList<>();
     private final List<PendingIndex> plainIndexes = new ArrayList<>();
     private final List<PendingReference> references = new ArrayList<>();
+    private final List<Constraint.Exclude> exclusions = new ArrayList<>();
     private int nextColumnId = 1;
 
     /// The columns of parents that the statement has not defined itself so far.
@@ -406,8 +407,7 @@ public final class TableBuilder {
                     references.add(
                             new PendingReference(
                                     key, key.columns().stream().map(Name::text).toList()));
-            case Constraint.Exclude exclude ->
-                    throw DdlErrors.unsupported("EXCLUDE", exclude.position());
+            case Constraint.Exclude exclude -> exclusions.add(exclude);
             case Constraint.NotNull _,
                     Constraint.Null _,
                     Constraint.Default _,
@@ -457,6 +457,11 @@ public final class TableBuilder {
 
     public List<SequenceDescriptor> sequences() {
         return sequences;
+    }
+
+    /// They are added once the table exists.
+    public List<Constraint.Exclude> exclusions() {
+        return exclusions;
     }
 
     List<ColumnDescriptor> columns() {

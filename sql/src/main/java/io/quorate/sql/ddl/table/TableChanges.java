@@ -442,6 +442,7 @@ public final class TableChanges {
         }
         dependents.addUsers(table.oid(), columnId, on);
         dependents.addUsersOfSequences(table, columnId);
+        ExclusionChanges.addUsersOfColumn(table, name, dependents, session);
         return dependents;
     }
 

@@ -277,6 +277,7 @@ final class TypeChanges {
             }
         }
         Schema schema = session.changes().known();
+        ExclusionChanges.requireTypes(typed, schema);
         return typed.withSecondary(
                 typed.secondary().stream()
                         .map(index -> InvertedIndexes.retyped(index, before, typed, schema))

@@ -69,7 +69,7 @@ public final class ConstraintChecks {
         }
     }
 
-    /// A row with values that no other may have, where the index takes them twice.
+    /// A row whose values must not conflict with another's: for a deferrable unique constraint, or an exclusion constraint.
     public record Distinct(
             PlanNode.ChangedTable table, IndexDescriptor index, @Nullable Object[] row)
             implements Pending {

@@ -95,7 +95,7 @@ public final class ConstraintChecker {
         }
     }
 
-    /// Looks up what new rows refer to outside their own table; the rest waits.
+    /// Looks up what new rows refer to outside their own table, and checks exclusion constraints; the rest waits.
     public static void checkOtherTables(Frame frame) {
         dropForeignKeysOfReplica(frame);
         defer(frame);
@@ -135,6 +135,7 @@ public final class ConstraintChecker {
         }
         frame.context().transaction().endStatement();
         lookUp(frame);
+        Exclusions.check(distinct, frame);
         lookForDuplicates(frame);
     }
 
@@ -149,6 +150,7 @@ public final class ConstraintChecker {
         frame.context().transaction().endStatement();
         lookUp(frame);
         referring.addAll(own);
+        Exclusions.check(distinct, frame);
     }
 
     private static boolean refersToItself(Referring row) {

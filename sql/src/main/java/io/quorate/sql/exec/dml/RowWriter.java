@@ -221,7 +221,8 @@ final class RowWriter implements TableWriter {
                             index,
                             index.primary()
                                     ? key
-                                    : entry != null && entry.mustBeUnique() ? entry.key() : null));
+                                    : entry != null && entry.mustBeUnique() ? entry.key() : null,
+                            entry != null && index.isExclusion() ? row : null));
         }
         return arbiters;
     }
@@ -255,7 +256,7 @@ final class RowWriter implements TableWriter {
                     takesEntries(index) ? rows.entries(index, row, key) : List.of();
             for (int i = 0; i < entries.size(); i++) {
                 IndexEntry entry = entries.get(i);
-                if (absent.contains(index)) {
+                if (absent.contains(index) && !index.isExclusion()) {
                     transaction.put(entry.key(), entry.value());
                 } else {
                     writeEntry(index, entry, key, row);
@@ -400,7 +401,7 @@ final class RowWriter implements TableWriter {
     private void removeEntries(IndexDescriptor index, List<IndexEntry> entries, ByteSlice rowKey) {
         if (!index.isBeingBuilt()) {
             for (int i = 0; i < entries.size(); i++) {
-                removeEntry(entries.get(i), rowKey);
+                removeEntry(index, entries.get(i), rowKey);
             }
             return;
         }
@@ -418,14 +419,14 @@ final class RowWriter implements TableWriter {
                     own.add(batch.get(i));
                 }
             }
-            own.forEach(entry -> removeEntry(entry, rowKey));
+            own.forEach(entry -> removeEntry(index, entry, rowKey));
         }
     }
 
-    private void removeEntry(IndexEntry entry, ByteSlice rowKey) {
+    private void removeEntry(IndexDescriptor index, IndexEntry entry, ByteSlice rowKey) {
         Cancellation.step();
-        if (entry.mustBeUnique()) {
-            // An insert of the same value must wait to learn whether the entry goes.
+        if (entry.mustBeUnique() || index.isExclusion()) {
+            // An insert of a conflicting value must wait to learn whether the entry goes.
             transaction.delete(entry.key());
             if (!transaction.isOptimistic()) {
                 transaction.changesKeyOf(entry.key());
@@ -442,7 +443,7 @@ final class RowWriter implements TableWriter {
             transaction.insert(entry.key(), entry.value(), duplicate(index, row));
         } else {
             transaction.writeWithRow(entry.key(), entry.value(), rowKey);
-            if (index.isDistinct()) {
+            if (index.isDistinct() || index.isExclusion()) {
                 pending.entered(changed, index, row);
             }
         }

@@ -67,10 +67,16 @@ sealed interface TableWriter permits RowWriter, TreeWriter {
 
     @Nullable Object[] decode(ByteSlice key, ByteSlice value);
 
-    /// A unique index that decides about a conflict, and a row's key in it.
+    /// An index that decides about a conflict.
     ///
-    /// @param key null where the row has none, or a NULL makes it unlike any other
-    record Arbiter(TableRows rows, IndexDescriptor index, @Nullable ByteSlice key) {}
+    /// @param key the row's key in a unique index; null where the row has none, or a NULL makes it unlike any other
+    /// @param excluded the row with the columns of `rows`, if the index serves an exclusion constraint and takes it
+    @SuppressWarnings("ArrayRecordComponent") // Arbiters are not compared.
+    record Arbiter(
+            TableRows rows,
+            IndexDescriptor index,
+            @Nullable ByteSlice key,
+            @Nullable Object @Nullable [] excluded) {}
 
     /// @param row checked, or the old row of an update
     List<Arbiter> arbiters(PlanNode.OnConflict conflict, ByteSlice key, @Nullable Object[] row);

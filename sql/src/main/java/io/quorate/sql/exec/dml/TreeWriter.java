@@ -192,7 +192,9 @@ final class TreeWriter implements TableWriter {
                                                 "an arbiter is complete"))
                                 .toList()
                         : member.table().validIndexes().stream()
-                                .filter(index -> index.unique() && !index.columnIds().isEmpty())
+                                .filter(index ->
+                                        index.isExclusion()
+                                                || (index.unique() && !index.columnIds().isEmpty()))
                                 .toList();
         return writerOf(member).arbiters(indexes, key, indexed(member, row));
     }

@@ -11,6 +11,8 @@ import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.exclusion.ExclusionChecker;
+import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.exec.dml.TableWriter.Arbiter;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -67,6 +69,7 @@ public final class UpsertOperator extends ChangeOperator {
     private long knownRowBytes;
 
     private @Nullable Triggers triggers;
+    private @Nullable ExclusionChecker exclusions;
 
     /// Each row is a batch of its own where a trigger or a volatile function may read or change any other.
     private boolean isRowByRow;
@@ -144,7 +147,7 @@ public final class UpsertOperator extends ChangeOperator {
         learn(batch);
         for (Proposal proposal : batch) {
             int obstacle = obstacle(proposal);
-            if (obstacle < 0) {
+            if (obstacle < 0 && !isExcluded(proposal)) {
                 insert(proposal, writer);
             } else if (conflict.updates()) {
                 update(proposal, obstacle, writer);
@@ -256,6 +259,23 @@ public final class UpsertOperator extends ChangeOperator {
             }
         }
         return -1;
+    }
+
+    /// Only DO NOTHING has exclusion constraints among its arbiters.
+    private boolean isExcluded(Proposal proposal) {
+        for (Arbiter arbiter : proposal.arbiters()) {
+            @Nullable Object[] row = arbiter.excluded();
+            if (row == null) {
+                continue;
+            }
+            if (exclusions == null) {
+                exclusions = new ExclusionChecker(transaction);
+            }
+            if (exclusions.excludes(new ExclusionIndex(arbiter.rows(), arbiter.index()), row)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private ByteSlice rowKey(Proposal proposal, int obstacle) {

@@ -52,8 +52,15 @@ public final class PlanCompiler {
     private PlanCompiler() {}
 
     public static Evaluators compile(List<PlanNode> roots) {
+        return compile(roots, List.of());
+    }
+
+    /// @param generated columns that are computed besides
+    public static Evaluators compile(
+            List<PlanNode> roots, List<PlanNode.GeneratedColumn> generated) {
         PlanCompiler compiler = new PlanCompiler();
         roots.forEach(root -> compiler.node(root, Demands.Demand.ALL));
+        compiler.generated(generated);
         return new Evaluators(
                 compiler.compiled,
                 compiler.changesSettings ? new Batching() : compiler.batching,

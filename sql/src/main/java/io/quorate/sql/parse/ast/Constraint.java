@@ -85,6 +85,9 @@ public sealed interface Constraint extends Node {
             String method,
             List<TableStatement.IndexElement> elements,
             List<OperatorName> operators,
+            List<Name> include,
+            List<Option> storage,
+            @Nullable Name tablespace,
             @Nullable Expression where,
             Deferral deferral,
             int position)
@@ -92,6 +95,8 @@ public sealed interface Constraint extends Node {
         public Exclude {
             elements = List.copyOf(elements);
             operators = List.copyOf(operators);
+            include = List.copyOf(include);
+            storage = List.copyOf(storage);
         }
     }
 

@@ -27,6 +27,7 @@ import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// COPY FROM STDIN.
@@ -57,6 +58,9 @@ final class CopyIn implements CopyInSink {
 
     /// Commits a COPY that stands alone, so that an error comes instead of the number of rows.
     private final Runnable onEnd;
+
+    /// Removes from an error the values that the role may not read.
+    private final UnaryOperator<QuorateException> visible;
 
     private final CopyOptions options;
     private final CopyReader decoder;
@@ -89,7 +93,9 @@ final class CopyIn implements CopyInSink {
             CompiledPlan plan,
             @Nullable CompiledPlan filter,
             Supplier<Admitted> readmission,
-            Runnable onEnd) {
+            Runnable onEnd,
+            UnaryOperator<QuorateException> visible) {
+        this.visible = visible;
         this.session = session;
         this.statement = statement;
         this.readmission = readmission;
@@ -138,11 +144,23 @@ final class CopyIn implements CopyInSink {
 
     @Override
     public void data(ByteSlice piece) {
-        decoder.data(piece);
+        try {
+            decoder.data(piece);
+        } catch (QuorateException error) {
+            throw visible.apply(error);
+        }
     }
 
     @Override
     public String finish() {
+        try {
+            return finishRows();
+        } catch (QuorateException error) {
+            throw visible.apply(error);
+        }
+    }
+
+    private String finishRows() {
         decoder.finish();
         String warning = decoder instanceof CopyDecoder text ? text.warning() : null;
         if (warning != null) {

@@ -98,7 +98,8 @@ public final class CopyStatements {
                     }
                     return new CopyIn.Admitted(again, insert.planFor(again.schema()));
                 },
-                standsAlone ? runner::commit : () -> {});
+                standsAlone ? runner::commit : () -> {},
+                runner::visible);
     }
 
     private CopyIn.Target targetOf(UtilityStatement.CopySource.Table source, Schema bound) {

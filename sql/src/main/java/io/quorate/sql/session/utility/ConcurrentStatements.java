@@ -1,5 +1,6 @@
 package io.quorate.sql.session.utility;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Schema;
@@ -183,7 +184,13 @@ final class ConcurrentStatements {
                 .anyMatch(target -> transactions.temporary().hasRelation(target.table()))) {
             return null;
         }
-        targets.forEach(indexes()::rebuild);
+        for (Target target : targets) {
+            if (target.index().isExclusion()) {
+                skipExclusion(target, rebuild);
+            } else {
+                indexes().rebuild(target);
+            }
+        }
         return "REINDEX";
     }
 
@@ -207,6 +214,25 @@ final class ConcurrentStatements {
             warn("25001", "inside a transaction block");
         }
         return isAlone;
+    }
+
+    private void skipExclusion(Target target, UtilityStatement.Rebuild rebuild) {
+        if (rebuild.command().equals("reindex index")) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "concurrent index creation for exclusion constraints is not supported");
+        }
+        TableDescriptor table = session.schema().table(target.table());
+        if (table != null) {
+            session.notice(
+                    new Notice(
+                            "WARNING",
+                            "0A000",
+                            "cannot reindex exclusion constraint index \"%s.%s\" concurrently, skipping"
+                                    .formatted(table.schema(), target.index().name()),
+                            null,
+                            null));
+        }
     }
 
     private void warn(String sqlState, String circumstance) {

@@ -181,7 +181,7 @@ public final class InformationSchema {
         for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
-                if (name != null) {
+                if (name != null && !index.isExclusion()) {
                     tableConstraint(
                             rows,
                             table,
@@ -352,7 +352,7 @@ public final class InformationSchema {
         for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
-                if (name != null) {
+                if (name != null && !index.isExclusion()) {
                     int ordinal = 0;
                     for (ColumnDescriptor column : IndexFamily.columns(table, index)) {
                         columnOf(rows, table, column, name)
@@ -410,7 +410,7 @@ public final class InformationSchema {
         for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
-                if (name != null) {
+                if (name != null && !index.isExclusion()) {
                     for (ColumnDescriptor column : IndexFamily.columns(table, index)) {
                         columnOf(rows, table, column, name);
                     }
@@ -456,7 +456,7 @@ public final class InformationSchema {
         for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
-                if (name != null) {
+                if (name != null && !index.isExclusion()) {
                     constraint(rows, table, name)
                             .setDatabase("table_catalog")
                             .set("table_schema", table.schema())

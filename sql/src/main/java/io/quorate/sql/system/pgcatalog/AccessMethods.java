@@ -48,7 +48,10 @@ final class AccessMethods {
 
     static String nameOf(IndexDescriptor index) {
         IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
-        return inverted == null ? "btree" : inverted.method();
+        if (inverted != null) {
+            return inverted.method();
+        }
+        return ExclusionCatalog.isGist(index) ? OperatorClass.GIST : "btree";
     }
 
     static long oidOf(IndexDescriptor index) {

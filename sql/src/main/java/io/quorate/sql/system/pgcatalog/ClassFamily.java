@@ -162,9 +162,10 @@ public final class ClassFamily {
                 || !Hierarchy.referencesAbove(table, schema).isEmpty();
     }
 
-    /// The indexes that users know of: not the one over hidden row ids.
+    /// The indexes that users know of: not the one over hidden row ids. Their columns are in the declared order.
     public static List<IndexDescriptor> visibleIndexes(TableDescriptor table) {
-        return table.hasHiddenRowId() ? table.secondary() : table.indexes();
+        List<IndexDescriptor> stored = table.hasHiddenRowId() ? table.secondary() : table.indexes();
+        return stored.stream().map(IndexDescriptor::asDeclared).toList();
     }
 
     /// PostgreSQL, too, says -1 before it has counted.

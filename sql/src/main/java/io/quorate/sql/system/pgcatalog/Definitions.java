@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
+import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
@@ -206,6 +207,10 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
         if (key == null || IndexFamily.constraintName(key.part()) == null) {
             return null;
         }
+        IndexAttribute.Exclusion exclusion = key.part().attribute(IndexAttribute.Exclusion.class);
+        if (exclusion != null) {
+            return exclusion(key, exclusion, pretty);
+        }
         return (key.part().primary()
                         ? "PRIMARY KEY ("
                         : key.part().nullsNotDistinct()
@@ -215,6 +220,28 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 + ")"
                 + included(key)
                 + key.part().deferral().sql();
+    }
+
+    private String exclusion(
+            OfTable<IndexDescriptor> found, IndexAttribute.Exclusion exclusion, boolean pretty) {
+        IndexDescriptor index = found.part();
+        List<ColumnDescriptor> columns = IndexFamily.columns(found.table(), index);
+        String predicate = IndexFamily.predicate(found.table(), index);
+        return "EXCLUDE USING "
+                + AccessMethods.nameOf(index)
+                + IntStream.range(0, columns.size())
+                        .mapToObj(i ->
+                                indexed(columns.get(i), found.table(), pretty)
+                                        + collation(index.orders().get(i), columns.get(i))
+                                        + index.orders().get(i).sql()
+                                        + " WITH "
+                                        + exclusion.operator(i))
+                        .collect(Collectors.joining(", ", " (", ")"))
+                + included(found)
+                + (predicate == null
+                        ? ""
+                        : " WHERE (" + expression(predicate, found.table(), pretty) + ")")
+                + index.deferral().sql();
     }
 
     private @Nullable String foreignKey(TableDescriptor table, ForeignKeyDescriptor key) {

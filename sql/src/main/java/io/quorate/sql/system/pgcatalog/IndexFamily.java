@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.function.resolve.Operators;
 import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Resources;
@@ -38,10 +39,12 @@ public final class IndexFamily {
     private static final long CLASS_OID_OFFSET = 2;
 
     private final TypeTable types;
+    private final Operators operators;
     private final Map<Long, Long> operatorClasses = new LinkedHashMap<>();
 
-    public IndexFamily(TypeTable types) {
+    public IndexFamily(TypeTable types, Operators operators) {
         this.types = types;
+        this.operators = operators;
         ExtensionTypes.ALL.forEach(
                 type -> operatorClasses.put((long) type.oid(), type.oid() + CLASS_OID_OFFSET));
         for (String[] row : Resources.table("operator-classes.tsv")) {
@@ -56,7 +59,7 @@ public final class IndexFamily {
                 Schema.PG_CATALOG,
                 "pg_index",
                 (schema, rows) -> rows.addTables(schema, this::indexes));
-        contents.ofSchema(Schema.PG_CATALOG, "pg_constraint", IndexFamily::constraints);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_constraint", this::constraints);
         contents.ofSchema(Schema.PG_CATALOG, "pg_am", (schema, rows) -> accessMethods(rows));
         contents.ofSchema(Schema.PG_CATALOG, "pg_opclass", IndexFamily::classes);
         contents.ofSchema(Schema.PG_CATALOG, "pg_opfamily", IndexFamily::families);
@@ -75,6 +78,7 @@ public final class IndexFamily {
                     .set("indisunique", index.isDistinct())
                     .set("indnullsnotdistinct", index.nullsNotDistinct())
                     .set("indisprimary", index.primary())
+                    .set("indisexclusion", index.isExclusion())
                     .set("indimmediate", !index.deferral().isDeferrable())
                     .set("indisvalid", Hierarchy.isComplete(index, table, schema))
                     .set("indisready", index.state() != IndexDescriptor.State.DELETE_ONLY)
@@ -149,6 +153,9 @@ public final class IndexFamily {
     }
 
     private SqlArray operatorClasses(IndexDescriptor index, List<ColumnDescriptor> columns) {
+        if (ExclusionCatalog.isGist(index)) {
+            return vector(SqlType.OID, columns, ExclusionCatalog::gistClass);
+        }
         return index.isOrdered()
                 ? vector(SqlType.OID, columns, this::operatorClass)
                 : SqlArray.vector(
@@ -190,7 +197,7 @@ public final class IndexFamily {
         return Check.present(oid, "indexed types have an operator class: " + type.name());
     }
 
-    private static void constraints(Schema schema, RowSet rows) {
+    private void constraints(Schema schema, RowSet rows) {
         for (TypeDescriptor type : schema.types()) {
             if (type instanceof TypeDescriptor.DomainType domain) {
                 for (CheckDescriptor check : domain.checks()) {
@@ -206,19 +213,22 @@ public final class IndexFamily {
                 }
             }
         }
-        rows.addTables(schema, IndexFamily::tableConstraints);
+        rows.addTables(schema, this::tableConstraints);
     }
 
-    private static void tableConstraints(Schema schema, ListedTable listed, RowSet rows) {
+    private void tableConstraints(Schema schema, ListedTable listed, RowSet rows) {
         TableDescriptor table = listed.table();
         for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
             String name = constraintName(index);
             if (name != null) {
-                constraint(schema, rows, listed, index.oid(), name, index.primary() ? "p" : "u")
+                List<ColumnDescriptor> columns = columns(table, index);
+                String type = index.primary() ? "p" : index.isExclusion() ? "x" : "u";
+                constraint(schema, rows, listed, index.oid(), name, type)
                         .set("conindid", index.oid())
                         .set("condeferrable", index.deferral().isDeferrable())
                         .set("condeferred", index.deferral() == Deferral.INITIALLY_DEFERRED)
-                        .set("conkey", numbers(columns(table, index)))
+                        .set("conkey", numbers(columns))
+                        .set("conexclop", ExclusionCatalog.operators(index, columns, operators))
                         .set("connoinherit", true);
             }
         }
@@ -306,7 +316,8 @@ public final class IndexFamily {
 
     private static SqlArray numbers(List<ColumnDescriptor> columns) {
         return SqlArray.of(
-                SqlType.INT2, columns.stream().map(column -> (long) column.id()).toList());
+                SqlType.INT2,
+                columns.stream().map(column -> column.isHidden() ? 0L : column.id()).toList());
     }
 
     /// The columns that a check speaks of.
@@ -357,6 +368,7 @@ public final class IndexFamily {
                     .set("opcdefault", row[4].equals("t"));
         }
         AccessMethods.classes(schema, rows);
+        ExclusionCatalog.classes(schema, rows);
     }
 
     private static String className(TypeDescriptor type) {
@@ -383,5 +395,6 @@ public final class IndexFamily {
                     .set("opfowner", Oids.SUPERUSER);
         }
         AccessMethods.families(schema, rows);
+        ExclusionCatalog.families(schema, rows);
     }
 }

@@ -46,6 +46,7 @@ final class ClusterVersionTest {
                     new Case(
                             "this kind of index needs",
                             "CREATE INDEX ON s.t USING gin ((ARRAY[k]))"),
+                    new Case("this kind of index needs", "ALTER TABLE s.t ADD EXCLUDE (k WITH =)"),
                     new Case(DOMAINS, "CREATE DOMAIN s.e AS s.d"));
 
     private static final List<Case> OTHER_WAYS =

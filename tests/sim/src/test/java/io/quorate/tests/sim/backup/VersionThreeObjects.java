@@ -13,6 +13,8 @@ final class VersionThreeObjects {
             CREATE TABLE part (id int) PARTITION BY LIST (id)
             CREATE TABLE part_1 PARTITION OF part DEFAULT
             CREATE VIEW shown AS SELECT id FROM note
+            CREATE TABLE slot (during int4range, EXCLUDE USING gist (during WITH &&))
+            INSERT INTO slot VALUES (int4range(1, 5))
             CREATE TABLE fired (name text)
             INSERT INTO note VALUES (1, NULL), (2, 2), (3, 4)
             CREATE INDEX terms ON note USING gin ((ARRAY[id, -id]))
@@ -67,6 +69,8 @@ final class VersionThreeObjects {
                         cluster.sql(
                                 "ADMIN CHECK TABLE code; SELECT max(name COLLATE numbers) FROM code"))
                 .containsExactly("a10");
+        assertThatThrownBy(() -> cluster.sql("INSERT INTO slot VALUES (int4range(4, 6))"))
+                .hasMessageContaining("slot_during_excl");
         assertThatThrownBy(() -> cluster.sql("INSERT INTO note VALUES (4, -2)"))
                 .hasMessageContaining("positive_check");
     }

@@ -1,0 +1,304 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.IndexAttribute;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.exclusion.GistClass;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.OperatorName;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.SortItem;
+import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
+import io.quorate.sql.parse.ast.TableStatement.IndexElement;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Creates EXCLUDE constraints, and finds those that a change affects.
+public final class ExclusionChanges {
+    private final IndexChanges indexes;
+    private final DdlSession session;
+    private final SchemaTransaction changes;
+
+    public ExclusionChanges(IndexChanges indexes, DdlSession session) {
+        this.indexes = indexes;
+        this.session = session;
+        changes = session.changes();
+    }
+
+    /// Builds the index and checks the existing rows, while writes to the table are blocked.
+    public void add(Constraint.Exclude written, TableDescriptor found) {
+        changes.requireIndexAttributes();
+        if (isPartitioned(found)) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "exclusion constraints are not supported on partitioned tables")
+                    .withPosition(written.position());
+        }
+        requireMethod(written);
+        changes.takeOver(List.of(found));
+        TableDescriptor table = TableChanges.current(changes, found);
+        List<IndexElement> elements = new ArrayList<>();
+        List<Integer> equal = new ArrayList<>();
+        List<Integer> overlapping = new ArrayList<>();
+        for (int i = 0; i < written.elements().size(); i++) {
+            elements.add(checked(written, i, table));
+            (written.operators().get(i).symbol().equals("=") ? equal : overlapping).add(i);
+        }
+        List<Integer> stored = new ArrayList<>(equal);
+        stored.addAll(overlapping);
+        String name = nameOf(written, table);
+        indexes.create(
+                statement(written, name, stored.stream().map(elements::get).toList(), table),
+                table,
+                false,
+                session);
+        TableDescriptor indexed = TableChanges.current(changes, table);
+        IndexDescriptor index =
+                indexed.secondary()
+                        .getLast()
+                        .asConstraint(name, false)
+                        .withDeferral(TableBuilder.deferral(written.deferral()))
+                        .with(
+                                new IndexAttribute.Exclusion(
+                                        written.method().equals(GistElements.METHOD),
+                                        equal.size(),
+                                        IntStream.range(0, stored.size())
+                                                .mapToObj(stored::indexOf)
+                                                .toList()));
+        Backfill.checkExclusion(indexed, index, session);
+        changes.put(indexed.withIndex(index));
+    }
+
+    /// For LIKE.
+    static void refuseCopyToPartitioned(IndexDescriptor index, TableDescriptor made) {
+        if (index.isExclusion() && isPartitioned(made)) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cannot create exclusion constraints on partitioned table \"%s\""
+                            .formatted(made.name()));
+        }
+    }
+
+    private static boolean isPartitioned(TableDescriptor table) {
+        return table.isPartitioned() || table.partitioning() != null;
+    }
+
+    private static void requireMethod(Constraint.Exclude written) {
+        String method = written.method();
+        switch (method) {
+            case "btree", "hash", GistElements.METHOD -> {}
+            case "gin", "brin" -> throw GistElements.lacks(method, "exclusion constraints");
+            case "spgist" ->
+                    throw DdlErrors.unsupported("access method \"spgist\"", written.position());
+            default ->
+                    throw new QuorateException(
+                            ErrorCode.UNDEFINED_OBJECT,
+                            "access method \"" + method + "\" does not exist");
+        }
+    }
+
+    /// An element whose type and operator suit the method, as the index takes it.
+    private IndexElement checked(Constraint.Exclude written, int place, TableDescriptor table) {
+        IndexElement element = written.elements().get(place);
+        if (element.expression() instanceof Expression.ColumnReference column
+                && column.parts().size() == 1
+                && table.column(column.last()) == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "column \"" + column.last() + "\" named in key does not exist");
+        }
+        SqlType type = GistElements.typeOf(element, table, session);
+        boolean isGist = written.method().equals(GistElements.METHOD);
+        if (written.method().equals("hash")) {
+            GistElements.refuseOrder(element, "hash");
+        }
+        IndexElement taken =
+                isGist ? GistElements.ordered(element, type, changes.known()) : element;
+        OperatorName operator = written.operators().get(place);
+        String symbol = operator.symbol();
+        boolean isEnforced = symbol.equals("=") || (symbol.equals("&&") && isGist && isRange(type));
+        if (!isEnforced || !operator.schema().isEmpty()) {
+            // Throws if there is no such operator.
+            session.typeOfIndexed(
+                    new Expression.BinaryOperator(
+                            operator, element.expression(), element.expression(), 0),
+                    false,
+                    table);
+        }
+        if (!isEnforced) {
+            throw isGist && symbol.equals(isRange(type) ? "-|-" : "<>")
+                    ? DdlErrors.unsupported(
+                            "operator " + symbol + " in EXCLUDE", operator.position())
+                    : new QuorateException(
+                                    ErrorCode.WRONG_OBJECT_TYPE,
+                                    "operator %s cannot exclude values of type %s with access method \"%s\""
+                                            .formatted(symbol, type.format(), written.method()))
+                            .withHint("Use =, or && on ranges with USING gist.");
+        }
+        return taken;
+    }
+
+    private static boolean isRange(SqlType type) {
+        return type.kind() == TypeKind.RANGE || type.kind() == TypeKind.MULTIRANGE;
+    }
+
+    private String nameOf(Constraint.Exclude written, TableDescriptor table) {
+        Name given = written.name();
+        if (given != null) {
+            ConstraintChanges.refuseTaken(table, given.text());
+            return given.text();
+        }
+        String columns =
+                String.join(
+                        "_",
+                        IndexChanges.columnNames(
+                                statement(written, "", written.elements(), table)));
+        ObjectNames names = new ObjectNames(changes.known());
+        String name;
+        do {
+            name = names.choose(table.schema(), table.name(), columns, "excl");
+        } while (table.hasConstraint(name));
+        return name;
+    }
+
+    private static CreateIndex statement(
+            Constraint.Exclude written,
+            String name,
+            List<IndexElement> elements,
+            TableDescriptor table) {
+        int position = written.position();
+        return new CreateIndex(
+                false,
+                false,
+                false,
+                new Name(name, position),
+                new QualifiedName(List.of(table.schema(), table.name()), position),
+                false,
+                written.method().equals("hash") ? "hash" : "btree",
+                elements,
+                written.include().stream().map(ExclusionChanges::element).toList(),
+                false,
+                written.storage(),
+                written.tablespace(),
+                written.where(),
+                position);
+    }
+
+    private static IndexElement element(Name column) {
+        return new IndexElement(
+                new Expression.ColumnReference(List.of(column.text()), column.position()),
+                null,
+                null,
+                List.of(),
+                SortItem.Direction.DEFAULT,
+                SortItem.Nulls.DEFAULT,
+                column.position());
+    }
+
+    /// After ALTER COLUMN TYPE: the operators and classes must exist for the new types.
+    static void requireTypes(TableDescriptor table, Schema schema) {
+        for (IndexDescriptor index : table.exclusions()) {
+            IndexAttribute.Exclusion exclusion = exclusionOf(index);
+            int[] positions = table.positionsOf(index);
+            for (int i = 0; exclusion.isGist() && i < positions.length; i++) {
+                SqlType type = table.columns().get(positions[i]).type();
+                GistElements.defaultClass(type, schema);
+                if (i >= exclusion.equalities() && !isRange(type)) {
+                    throw new QuorateException(
+                                    ErrorCode.UNDEFINED_FUNCTION,
+                                    "operator does not exist: %s && %s"
+                                            .formatted(type.format(), type.format()))
+                            .withHint(
+                                    "No operator matches the given name and argument types. You"
+                                            + " might need to add explicit type casts.");
+                }
+            }
+        }
+    }
+
+    /// A constraint goes silently with one of its plain columns, but needs CASCADE for a column of an expression.
+    static void addUsersOfColumn(
+            TableDescriptor table, String name, Dependents dependents, DdlSession session) {
+        int columnId = IndexChanges.columnOf(table, name).id();
+        for (IndexDescriptor index : table.exclusions()) {
+            boolean isInExpression =
+                    table.columns().stream()
+                            .anyMatch(column ->
+                                    column.isHidden()
+                                            && index.isAbout(column.id())
+                                            && column.defaultSql() != null
+                                            && StoredExpressions.namesColumn(
+                                                    column.defaultSql(), name));
+            if (isInExpression && !index.isAbout(columnId)) {
+                dependents.add(
+                        described(table, index, session),
+                        "column " + name + " of table " + session.shown(table));
+            }
+        }
+    }
+
+    /// For DROP EXTENSION btree_gist: the constraints that use one of its classes.
+    public static void addUsersOfExtension(Dependents dependents, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        for (TableDescriptor table : changes.known().tables()) {
+            for (IndexDescriptor index : table.exclusions()) {
+                GistClass used = extensionClassOf(table, index);
+                if (used != null) {
+                    dependents.add(
+                            new ExpressionUse(
+                                    table.oid(),
+                                    described(table, index, session),
+                                    Set.of(),
+                                    Set.of(),
+                                    () -> drop(table.oid(), index, changes)),
+                            "operator class " + used.name() + " for access method gist");
+                }
+            }
+        }
+    }
+
+    private static void drop(long tableOid, IndexDescriptor index, SchemaTransaction changes) {
+        TableDescriptor table = changes.known().table(tableOid);
+        if (table != null) {
+            changes.put(table.withoutIndex(index.oid()));
+        }
+    }
+
+    private static @Nullable GistClass extensionClassOf(
+            TableDescriptor table, IndexDescriptor index) {
+        for (int position : table.positionsOf(index.asDeclared())) {
+            GistClass used = GistClass.of(table.columns().get(position).type());
+            if (exclusionOf(index).isGist() && used != null && used.isOfExtension()) {
+                return used;
+            }
+        }
+        return null;
+    }
+
+    private static IndexAttribute.Exclusion exclusionOf(IndexDescriptor index) {
+        return Check.present(
+                index.attribute(IndexAttribute.Exclusion.class), "it is an exclusion constraint");
+    }
+
+    private static String described(
+            TableDescriptor table, IndexDescriptor index, DdlSession session) {
+        return "constraint " + index.name() + " on table " + session.shown(table);
+    }
+}

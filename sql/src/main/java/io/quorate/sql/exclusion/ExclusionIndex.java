@@ -1,0 +1,153 @@
+package io.quorate.sql.exclusion;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.IndexAttribute;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.row.KeyParts;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.value.Multirange;
+import io.quorate.sql.type.value.Range;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The index of an exclusion constraint, read as entries that may conflict.
+public final class ExclusionIndex {
+    private final TableRows rows;
+    private final IndexDescriptor descriptor;
+    private final int[] positions;
+    private final int equalities;
+
+    /// The constrained values of a row that has no NULL and no empty range among them.
+    ///
+    /// @param group the key prefix for its `=` columns
+    /// @param position the key prefix for all its columns
+    /// @param ranges for each `&&` column, its disjoint ranges in order
+    record Values(ByteSlice group, ByteSlice position, List<List<Range>> ranges) {
+        boolean conflictsWith(Values other) {
+            for (int i = 0; i < ranges.size(); i++) {
+                if (!overlap(ranges.get(i), other.ranges.get(i))) {
+                    return false;
+                }
+            }
+            return group.equals(other.group);
+        }
+
+        /// Whether it can conflict neither with `later` nor with any entry after that.
+        boolean endsBefore(Values later) {
+            return !group.equals(later.group)
+                    || (!ranges.isEmpty()
+                            && ranges.getFirst()
+                                    .getLast()
+                                    .isBefore(later.ranges.getFirst().getFirst()));
+        }
+
+        private static boolean overlap(List<Range> left, List<Range> right) {
+            int i = 0;
+            int j = 0;
+            while (i < left.size() && j < right.size()) {
+                if (left.get(i).isBefore(right.get(j))) {
+                    i++;
+                } else if (right.get(j).isBefore(left.get(i))) {
+                    j++;
+                } else {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    record Entry(ByteSlice key, ByteSlice rowKey, Values values) {}
+
+    public ExclusionIndex(TableRows rows, IndexDescriptor descriptor) {
+        this.rows = rows;
+        this.descriptor = descriptor;
+        positions = rows.table().positionsOf(descriptor);
+        equalities =
+                Check.present(
+                                descriptor.attribute(IndexAttribute.Exclusion.class),
+                                "the index serves an exclusion constraint")
+                        .equalities();
+    }
+
+    /// Reads the whole index; null if the constraint holds.
+    public @Nullable Conflict findConflict(Transaction transaction) {
+        Sweep sweep = new Sweep(this);
+        try (Transaction.RowCursor cursor =
+                transaction.scan(Keys.ofIndex(rows.table(), descriptor), false, 0)) {
+            for (KeyValue stored = cursor.next(); stored != null; stored = cursor.next()) {
+                Cancellation.step();
+                Conflict conflict = sweep.add(stored);
+                if (conflict != null) {
+                    return conflict;
+                }
+            }
+        }
+        return null;
+    }
+
+    TableRows rows() {
+        return rows;
+    }
+
+    IndexDescriptor descriptor() {
+        return descriptor;
+    }
+
+    /// Whether the entries of a group are disjoint ranges, so that any conflict shows between adjacent entries.
+    boolean isDisjoint() {
+        return positions.length == equalities + 1
+                && rows.typeOf(descriptor, equalities).kind() == TypeKind.RANGE;
+    }
+
+    /// Leaves out the group's guard keys, and entries whose first range is NULL.
+    KeyRange entriesOf(ByteSlice group) {
+        return KeyRange.prefix(
+                positions.length == equalities ? group : group.concat(KeyParts.NOT_NULL.start()));
+    }
+
+    /// Null for a row that conflicts with none.
+    @Nullable Values valuesOf(@Nullable Object[] row) {
+        @Nullable Object[] values = new Object[positions.length];
+        List<List<Range>> ranges = new ArrayList<>(positions.length - equalities);
+        for (int i = 0; i < values.length; i++) {
+            Object value = row[positions[i]];
+            if (value == null) {
+                return null;
+            }
+            values[i] = value;
+            if (i >= equalities) {
+                List<Range> parts =
+                        value instanceof Multirange set ? set.ranges() : List.of((Range) value);
+                if (parts.isEmpty() || parts.getFirst().isEmpty()) {
+                    return null;
+                }
+                ranges.add(parts);
+            }
+        }
+        return new Values(
+                rows.prefix(descriptor, Arrays.copyOf(values, equalities)),
+                rows.prefix(descriptor, values),
+                ranges);
+    }
+
+    /// Null as in [#valuesOf].
+    @Nullable Entry entryOf(KeyValue stored) {
+        Values values = valuesOf(rows.decodeEntry(descriptor, stored.key(), stored.value()));
+        return values == null
+                ? null
+                : new Entry(
+                        stored.key(),
+                        rows.rowKeyOf(descriptor, stored.key(), stored.value()),
+                        values);
+    }
+}
