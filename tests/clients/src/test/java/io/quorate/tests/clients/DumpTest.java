@@ -73,9 +73,12 @@ class DumpTest {
             return output;
         }
 
-        /// Without the constraints of partitions, which say the same as PostgreSQL's in other words.
+        /// Without the constraints of partitions, which say the same as PostgreSQL's in other words, and without
+        /// the type in which PostgreSQL's `btree_gist` stores an integer.
         String describe(String database) throws IOException, InterruptedException {
-            return psql(database, "-f", DESCRIBE).replaceAll("Partition constraint: .*", "");
+            return psql(database, "-f", DESCRIBE)
+                    .replaceAll("Partition constraint: .*", "")
+                    .replace("|gbtreekey8|", "|integer|");
         }
 
         String psql(String database, String... arguments) throws IOException, InterruptedException {
