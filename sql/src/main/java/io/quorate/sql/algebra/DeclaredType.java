@@ -1,6 +1,7 @@
 package io.quorate.sql.algebra;
 
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// What SQL knows of a value's type beyond its `SqlType`, in which a domain is its base type and all anonymous
 /// records are alike. It passes through subqueries and views while binding, and has no effect on execution.
 ///
-/// @param domain its oid; 0 for none
+/// @param domain its oid, or that of its array type; 0 for none
 /// @param fields of an anonymous record; empty if they are not known
 public record DeclaredType(long domain, List<OutputColumn> fields, Derivation collation) {
     public static final DeclaredType PLAIN = new DeclaredType(0, List.of(), Derivation.DEFAULT);
@@ -27,6 +28,11 @@ public record DeclaredType(long domain, List<OutputColumn> fields, Derivation co
         return domain == 0 && collation == null
                 ? PLAIN
                 : new DeclaredType(domain, List.of(), Derivation.implicit(collation));
+    }
+
+    /// Of a value of a [declared type][DeclaredDomains], with its collation.
+    public static DeclaredType ofDomain(long domain, Schema schema) {
+        return of(domain, DeclaredDomains.collationOf(domain, schema));
     }
 
     public static DeclaredType of(RelationColumn column) {
@@ -57,20 +63,22 @@ public record DeclaredType(long domain, List<OutputColumn> fields, Derivation co
         return found;
     }
 
-    /// The fields of a value of this type; empty if it has none, or they are not known. Those of a table's row type
-    /// have the collations of its columns.
+    /// The fields of a value of this type; empty if it has none, or they are not known. Those of a named type
+    /// have the domains and collations of its columns or attributes.
     public List<OutputColumn> fieldsOf(SqlType type, Schema schema) {
         List<RowTypes.Field> known = RowTypes.fieldsOf(type);
         if (known == null) {
             return fields;
         }
         TableDescriptor table = schema.table(type.oid());
+        List<DeclaredDomains.Part> parts = DeclaredDomains.partsOf(type, 0, schema);
         List<OutputColumn> all = new ArrayList<>();
         for (RowTypes.Field field : known) {
             ColumnDescriptor column = table == null ? null : table.column(field.name());
+            long ofField = parts.isEmpty() ? 0 : parts.get(all.size()).declared();
             all.add(
                     OutputColumn.computed(field.name(), field.type())
-                            .withDeclared(of(0, column == null ? null : column.collation())));
+                            .withDeclared(column == null ? ofDomain(ofField, schema) : of(column)));
         }
         return all;
     }

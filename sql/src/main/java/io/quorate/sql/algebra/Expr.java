@@ -204,11 +204,20 @@ public sealed interface Expr {
 
     /// A value as one of a domain: itself, or 23502 or 23514.
     ///
-    /// @param name of the domain
+    /// @param name of the domain, or of a type that only has domains in its parts
     /// @param checks over a row of the value alone
+    /// @param parts are checked first, unless the value is null
     record DomainValue(
-            Expr operand, String name, boolean notNull, List<BoundStatement.BoundCheck> checks)
+            Expr operand,
+            String name,
+            boolean notNull,
+            List<BoundStatement.BoundCheck> checks,
+            List<PartCheck> parts)
             implements Expr {
+        /// @param field the position in a row; of no meaning for the elements of an array
+        /// @param check fails for a row of the field or element alone, if its domain refuses it
+        public record PartCheck(int field, Expr check) {}
+
         @Override
         public SqlType type() {
             return operand.type();
@@ -221,7 +230,7 @@ public sealed interface Expr {
 
         @Override
         public Expr withChildren(List<Expr> children) {
-            return new DomainValue(children.getFirst(), name, notNull, checks);
+            return new DomainValue(children.getFirst(), name, notNull, checks, parts);
         }
     }
 

@@ -14,6 +14,7 @@ import io.quorate.sql.api.BackupService;
 import io.quorate.sql.backup.RestoreState.Phase;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
@@ -124,10 +125,7 @@ final class Restores {
             CatalogImage.replace(store, transaction, rowsOf(catalog));
             Catalog restored = store.load(transaction);
             if (env.clusterVersion() < DomainType.NESTING_CLUSTER_VERSION
-                    && restored.scopes().values().stream()
-                            .flatMap(each -> each.types().values().stream())
-                            .anyMatch(each ->
-                                    each instanceof DomainType domain && domain.domain() != 0)) {
+                    && restored.scopes().values().stream().anyMatch(DeclaredDomains::areNestedIn)) {
                 throw DomainType.clusterTooOld();
             }
             restored.databases().stream()

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param id its number in the table (`pg_attribute.attnum`), from 1, never reused; rows store values
 ///     under it
 /// @param defaultSql the DEFAULT expression as bound SQL, null where there is none
-/// @param domain the domain that its values are of, whose base type is `type`; 0 for none
+/// @param domain its [declared oid][DeclaredDomains]; `type` has the base type of the domain
 /// @param generation whether `defaultSql` computes the values instead
 /// @param missing the encoded value of rows written before the column was added, null for NULL
 /// @param dimensions of an array as declared, which bind nothing; 0 where it is none

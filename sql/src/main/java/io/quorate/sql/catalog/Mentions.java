@@ -66,6 +66,8 @@ final class Mentions {
                 }
                 found.add(domain.defaultSql());
                 domain.checks().forEach(check -> found.add(check.expressionSql()));
+            } else if (type instanceof TypeDescriptor.CompositeType composite) {
+                composite.domains().forEach(field -> found.add(field.domain()));
             }
         }
         return found.oids;

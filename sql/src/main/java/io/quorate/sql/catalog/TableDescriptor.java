@@ -141,8 +141,13 @@ public record TableDescriptor(
                 visibleColumns().stream()
                         .map(column -> new SqlType.Field(column.id(), column.name(), column.type()))
                         .toList();
+        List<TypeDescriptor.FieldDomain> domains =
+                visibleColumns().stream()
+                        .filter(column -> column.domain() != 0)
+                        .map(column -> new TypeDescriptor.FieldDomain(column.id(), column.domain()))
+                        .toList();
         return new TypeDescriptor.CompositeType(
-                oid, oid + ARRAY_OID_OFFSET, schema, name, fields, nextColumnId, oid);
+                oid, oid + ARRAY_OID_OFFSET, schema, name, fields, nextColumnId, oid, domains);
     }
 
     /// Without the hidden columns that no index needs.

@@ -78,6 +78,7 @@ public sealed interface TypeDescriptor {
     ///
     /// @param nextNumber of a field, above every one that was ever used
     /// @param relationOid of the type's entry in `pg_class`, by which `pg_attribute` has its fields
+    /// @param domains of those fields that have one
     record CompositeType(
             long oid,
             long arrayOid,
@@ -85,10 +86,32 @@ public sealed interface TypeDescriptor {
             String name,
             List<SqlType.Field> fields,
             int nextNumber,
-            long relationOid)
+            long relationOid,
+            List<FieldDomain> domains)
             implements TypeDescriptor {
         public CompositeType {
             fields = List.copyOf(fields);
+            domains = List.copyOf(domains);
+        }
+
+        /// The [declared oid][DeclaredDomains] of the field with this number.
+        public long domainOf(int number) {
+            for (FieldDomain each : domains) {
+                if (each.number() == number) {
+                    return each.domain();
+                }
+            }
+            return 0;
+        }
+
+        /// @param domain 0 for none
+        public CompositeType withDomain(int number, long domain) {
+            List<FieldDomain> changed = new ArrayList<>(domains);
+            changed.removeIf(each -> each.number() == number);
+            if (domain != 0) {
+                changed.add(new FieldDomain(number, domain));
+            }
+            return RecordCopy.of(this).set(CompositeType::domains).to(List.copyOf(changed)).build();
         }
 
         @Override
@@ -116,10 +139,12 @@ public sealed interface TypeDescriptor {
         }
     }
 
+    record FieldDomain(int number, long domain) {}
+
     /// `CREATE DOMAIN`: a type with conditions on its values.
     ///
     /// @param checks over `VALUE`
-    /// @param domain the oid of the domain that it is over, 0 for none; `type` is the base type of them all
+    /// @param domain the [declared oid][DeclaredDomains] of the type that it is over; `type` is the base type of them all
     /// @param collation its own or that of the domain below; null for the default
     record DomainType(
             long oid,
@@ -133,7 +158,7 @@ public sealed interface TypeDescriptor {
             long domain,
             @Nullable Collation collation)
             implements TypeDescriptor {
-        /// The first that knows domains over domains.
+        /// The first that knows domains over domains, in arrays and as attributes.
         public static final int NESTING_CLUSTER_VERSION = 3;
 
         public DomainType {
@@ -152,8 +177,7 @@ public sealed interface TypeDescriptor {
 
         /// That of `VALUE` in its checks: as in PostgreSQL, not its own but that of the type that it is over.
         public @Nullable Collation collationOfValue(Schema catalog) {
-            DomainType below = catalog.domain(domain);
-            return below == null ? null : below.collation();
+            return DeclaredDomains.collationOf(domain, catalog);
         }
 
         /// This domain and those that it is over, innermost first.
@@ -168,7 +192,7 @@ public sealed interface TypeDescriptor {
         public static QuorateException clusterTooOld() {
             return new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "a domain over a domain needs cluster version "
+                            "a domain inside another type needs cluster version "
                                     + NESTING_CLUSTER_VERSION)
                     .withHint("Upgrade all nodes first.");
         }

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.DefinitionBinder.BoundView;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -99,9 +100,9 @@ final class CreateTableAs {
         }
         Schema schema = session.changes().known();
         Collation derived = declared.collation().result();
-        TypeDescriptor.DomainType domain = schema.domain(declared.domain());
         return !Collation.appliesTo(type)
-                        || Objects.equals(derived, domain == null ? null : domain.collation())
+                        || Objects.equals(
+                                derived, DeclaredDomains.collationOf(declared.domain(), schema))
                 ? null
                 : CollationNames.shown(Collations.describe(derived, schema), schema, List.of());
     }
@@ -125,11 +126,15 @@ final class CreateTableAs {
                         "column \"" + name.text() + "\" has pseudo-type " + type.format());
             }
             long domain = column.declared().domain();
+            TypeDescriptor element = DeclaredDomains.ofElements(domain, session.changes().known());
             TypeName typeName =
                     domain == 0
                             ? Deparser.typeName(type, session.changes().known(), List.of())
                             : Deparser.userType(
-                                    domain, false, session.changes().known(), List.of());
+                                    element == null ? domain : element.oid(),
+                                    element != null,
+                                    session.changes().known(),
+                                    List.of());
             elements.add(
                     new TableStatement.ColumnDefinition(
                             name,

@@ -8,6 +8,7 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.database.Databases;
@@ -17,6 +18,7 @@ import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.routine.StandardBodies;
@@ -63,6 +65,9 @@ public final class DdlStatements {
 
     /// Runs a statement on tables, other objects or roles, or ADMIN UPGRADE. Returns the command tag.
     public String run(Statement statement, DdlStatementSession session) {
+        if (session.clusterVersion() < DomainType.NESTING_CLUSTER_VERSION) {
+            UserTypes.requireDomainArrays(statement, session);
+        }
         return keepingRowTypes(
                 session,
                 () ->

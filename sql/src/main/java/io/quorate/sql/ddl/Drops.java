@@ -248,7 +248,10 @@ final class Drops {
                 continue;
             }
             for (ColumnDescriptor column : UserTypes.columnsOf(type, table)) {
-                addColumn(table, column, column.type().oid() == type.arrayOid() ? on + "[]" : on);
+                boolean isArray =
+                        column.type().oid() == type.arrayOid()
+                                || column.domain() == type.arrayOid();
+                addColumn(table, column, isArray ? on + "[]" : on);
             }
         }
         for (TypeDescriptor other : schema.mentioning(type.oid(), TypeDescriptor.class)) {
@@ -257,6 +260,7 @@ final class Drops {
                 addFields(composite, type, on);
             } else if (other instanceof TypeDescriptor.DomainType domain
                     && (domain.domain() == type.oid()
+                            || domain.domain() == type.arrayOid()
                             || other.type().oid() == type.oid()
                             || other.type().oid() == type.arrayOid())
                     && types.putIfAbsent(other.oid(), other) == null) {
@@ -289,7 +293,8 @@ final class Drops {
 
     private void addFields(TypeDescriptor.CompositeType composite, TypeDescriptor type, String on) {
         for (SqlType.Field field : composite.fields()) {
-            int oid = field.type().oid();
+            long domain = composite.domainOf(field.number());
+            long oid = domain == 0 ? field.type().oid() : domain;
             if (oid == type.oid() || oid == type.arrayOid()) {
                 dependents.add(
                         "column " + field.name() + " of composite type " + composite.name(), on);

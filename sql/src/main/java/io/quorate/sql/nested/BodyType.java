@@ -2,8 +2,8 @@ package io.quorate.sql.nested;
 
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The type of a variable.
 ///
 /// @param type for a domain, its base type
-/// @param domain its oid; 0 for none
+/// @param domain its [declared oid][DeclaredDomains]
 /// @param fields of a row; empty for other types, and for `record`
 /// @param collation null for the default
 public record BodyType(
@@ -22,14 +22,13 @@ public record BodyType(
         this(type, domain, fields, null);
     }
 
-    /// With the collations that the catalog has for its domain or its fields.
+    /// With its domain's collation, and the domains and collations of its fields.
     public static BodyType of(SqlType type, long domain, Schema schema) {
-        TypeDescriptor.DomainType made = schema.domain(domain);
         return new BodyType(
                 type,
                 domain,
                 DeclaredType.PLAIN.fieldsOf(type, schema),
-                made == null ? null : made.collation());
+                DeclaredDomains.collationOf(domain, schema));
     }
 
     /// Unchanged for null, and if the type has no collation.

@@ -266,7 +266,12 @@ final class Activation implements Variables, AutoCloseable {
         if (targets.size() == 1 && isRow(targets.getFirst())) {
             BodyType type = typeOf(first);
             if (!isRecord(type)) {
-                store(first.index(), Conversion.row(type, columns, given, runner));
+                // The NULLs of a missing row are not checked against domains.
+                store(
+                        first.index(),
+                        row == null
+                                ? Conversion.record(type.fields(), new Object[type.fields().size()])
+                                : Conversion.row(type, columns, given, runner));
                 return;
             }
             if (shape(first).fields() != columns) {

@@ -1,6 +1,7 @@
 package io.quorate.sql.plpgsql;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyType;
@@ -28,10 +29,12 @@ final class Conversion {
             @Nullable Object value, SqlType source, BodyType target, BodyRunner runner) {
         Object converted = value;
         if (value != null && !fits(source, target.type())) {
-            converted =
-                    !target.hasKnownFields() || !(value instanceof List<?> record)
-                            ? cast(value, source, target.type(), runner)
-                            : row(target, fieldsOf(record), valuesOf(record), runner);
+            if (!target.hasKnownFields() || !(value instanceof List<?>)) {
+                converted = cast(value, source, target.type(), runner);
+            }
+            if (target.hasKnownFields() && converted instanceof List<?> record) {
+                converted = row(target, fieldsOf(record), valuesOf(record), runner);
+            }
         }
         if (target.domain() != 0) {
             runner.checkDomain(converted, target);
@@ -74,9 +77,13 @@ final class Conversion {
         for (OutputColumn field : type.fields()) {
             int i = row.size();
             boolean isGiven = i < columns.size();
+            long domain = field.declared().domain();
+            // Such a value was checked when it was made, or is the NULL of an outer join.
+            boolean isOfDomain =
+                    isGiven && domain != 0 && columns.get(i).declared().domain() == domain;
             row.add(
                     field(
-                            field,
+                            isOfDomain ? field.withDeclared(DeclaredType.PLAIN) : field,
                             isGiven ? values[i] : null,
                             isGiven ? columns.get(i).type() : field.type(),
                             runner));

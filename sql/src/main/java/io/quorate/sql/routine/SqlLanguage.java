@@ -99,7 +99,10 @@ public final class SqlLanguage implements Language {
             for (BodyStatement statement : body.statements) {
                 if (++number < body.statements.size()) {
                     runner.run(statement, parameters, 0, BodyRunner.RowSink.DISCARD);
-                } else if (SqlResult.hasDomains(routine)) {
+                } else if (SqlResult.hasDomains(routine)
+                        || (SqlResult.hasFieldDomains(routine)
+                                && body.resultOf(routine, runner.describe(statement, parameters))
+                                        .convertsToDomains())) {
                     runChecked(routine, body, parameters, runner, rowsMax, results);
                 } else {
                     boolean isVoid = routine.result().type().kind() == TypeKind.VOID;

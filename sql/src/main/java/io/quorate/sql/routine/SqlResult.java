@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SessionFormat;
@@ -168,10 +169,39 @@ final class SqlResult {
         return routine.result().domain() != 0;
     }
 
+    static boolean hasFieldDomains(TypedRoutine routine) {
+        for (OutputColumn field : routine.result().fields()) {
+            if (field.declared().domain() != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether a column goes into a field of a domain that it is not of yet.
+    boolean convertsToDomains() {
+        return IntStream.range(0, routine.result().fields().size())
+                .anyMatch(this::convertsToDomain);
+    }
+
+    private boolean convertsToDomain(int field) {
+        long domain = routine.result().fields().get(field).declared().domain();
+        return domain != 0
+                && !isWhole
+                && columns != null
+                && columns.get(field).declared().domain() != domain;
+    }
+
     void checkDomains(@Nullable Object value, BodyRunner runner) {
+        List<OutputColumn> declared = routine.result().fields();
+        for (int i = 0; i < declared.size(); i++) {
+            if (convertsToDomain(i) && value instanceof List<?> row) {
+                runner.checkDomain(((TypedDatum) row.get(i)).value(), BodyType.of(declared.get(i)));
+            }
+        }
         if (routine.result().domain() != 0) {
             runner.checkDomain(value, routine.result());
-        } else if (value instanceof List<?> record) {
+        } else if (value instanceof List<?> record && hasDomains(routine)) {
             Iterator<?> fields = record.iterator();
             for (TypedRoutine.Parameter parameter : routine.parameters()) {
                 if (parameter.mode().isOutput()

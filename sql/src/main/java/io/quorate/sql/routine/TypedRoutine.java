@@ -1,9 +1,9 @@
 package io.quorate.sql.routine;
 
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.type.SqlType;
@@ -55,7 +55,12 @@ public final class TypedRoutine {
                             typeOf(parameter.typeOid(), type, schema).under(collation)));
         }
         inputs = parameters.stream().filter(each -> each.mode().isInput()).toList();
-        result = typeOf(descriptor.typeOid(), resultType, schema);
+        BodyType returned = typeOf(descriptor.typeOid(), resultType, schema);
+        // PL/pgSQL does not convert the fields of a returned row, so it does not check them.
+        result =
+                descriptor.language().equals(RoutineDescriptor.SQL)
+                        ? returned
+                        : BodyType.of(returned.type(), returned.domain());
     }
 
     /// With the types as they are declared.
@@ -71,10 +76,8 @@ public final class TypedRoutine {
     }
 
     private static BodyType typeOf(long declared, SqlType actual, Schema schema) {
-        TypeDescriptor.DomainType domain = schema.domain(declared);
-        return domain == null
-                ? BodyType.of(actual, 0, schema)
-                : BodyType.of(domain.type(), declared, schema);
+        long domain = DeclaredDomains.oidOf(declared, schema);
+        return BodyType.of(domain == 0 ? actual : RoutineTypes.of(domain, schema), domain, schema);
     }
 
     public RoutineDescriptor descriptor() {

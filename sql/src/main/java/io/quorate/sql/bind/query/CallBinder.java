@@ -23,7 +23,6 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
@@ -98,8 +97,8 @@ final class CallBinder implements Subexpressions {
     }
 
     @Override
-    public Expr checked(Expr value, TypeDescriptor.DomainType domain) {
-        return new Domains(expressions.binding()).checked(value, domain);
+    public Expr checked(Expr value, long declared) {
+        return new Domains(expressions.binding()).checked(value, declared);
     }
 
     /// JDBC passes a parameter of type `void` for each output of a function.

@@ -3,12 +3,15 @@ package io.quorate.sql.bind.query;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Expr.DomainValue.PartCheck;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DeclaredDomains;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
@@ -32,25 +35,48 @@ public final class Domains {
         this.binding = binding;
     }
 
-    /// A value for a column, which may be of a domain.
+    /// A value for a column, which may be of a domain or have parts that are.
     public Expr checked(Expr value, ColumnDescriptor column) {
-        DomainType domain = binding.context().schema().domain(column.domain());
-        return domain == null ? value : checked(value, domain);
+        return checked(value, column.domain());
     }
 
-    /// A value of the base type as one of the domain.
-    Expr checked(Expr value, DomainType domain) {
-        List<DomainType> chain = domain.chain(binding.context().schema());
-        boolean notNull = chain.stream().anyMatch(DomainType::notNull);
-        if (!notNull && chain.stream().allMatch(each -> each.checks().isEmpty())) {
-            return value;
+    /// A value of the base type as one of a [declared type][DeclaredDomains]. It stays as it is if nothing can refuse it.
+    Expr checked(Expr value, long declared) {
+        Schema schema = binding.context().schema();
+        List<PartCheck> parts = partChecks(value, declared);
+        List<DomainType> chain = DeclaredDomains.ofWhole(declared, schema);
+        if (chain.isEmpty()) {
+            return parts.isEmpty()
+                    ? value
+                    : new Expr.DomainValue(value, value.type().format(), false, List.of(), parts);
         }
+        DomainType domain = chain.getLast();
+        boolean notNull = chain.stream().anyMatch(DomainType::notNull);
         List<BoundCheck> checks = boundChecks.get(domain);
         if (checks == null) {
             checks = chain.stream().flatMap(each -> checksOf(each).stream()).toList();
             boundChecks.put(domain, checks);
         }
-        return new Expr.DomainValue(value, domain.name(), notNull, checks);
+        return !notNull && checks.isEmpty() && parts.isEmpty()
+                ? value
+                : new Expr.DomainValue(value, domain.name(), notNull, checks, parts);
+    }
+
+    private List<PartCheck> partChecks(Expr value, long declared) {
+        List<DeclaredDomains.Part> parts =
+                DeclaredDomains.partsOf(value.type(), declared, binding.context().schema());
+        if (parts.isEmpty()
+                || (value instanceof Expr.Constant constant && constant.value() == null)) {
+            return List.of();
+        }
+        List<PartCheck> checks = new ArrayList<>(0);
+        for (DeclaredDomains.Part part : parts) {
+            Expr check = checked(new Expr.ColumnRef(0, part.type()), part.declared());
+            if (check instanceof Expr.DomainValue) {
+                checks.add(new PartCheck(part.field(), check));
+            }
+        }
+        return List.copyOf(checks);
     }
 
     private List<BoundCheck> checksOf(DomainType domain) {

@@ -16,9 +16,9 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SystemColumns;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
@@ -239,11 +239,12 @@ public final class ExpressionBinder {
 
     private Expr cast(Expression.Cast cast) {
         Expr value = castTo(type(cast.type()), cast.operand(), cast.position());
-        if (TypeBinder.made(cast.type(), binding.context()) instanceof DomainType domain) {
-            binding.declare(cast, DeclaredType.of(domain.oid(), domain.collation()));
-            return new Domains(binding).checked(value, domain);
+        TypeDescriptor made = TypeBinder.made(cast.type(), binding.context());
+        long declared = DeclaredDomains.oidOf(made, cast.type().isArray());
+        if (declared != 0) {
+            binding.declare(cast, DeclaredType.ofDomain(declared, binding.context().schema()));
         }
-        return value;
+        return new Domains(binding).checked(value, declared);
     }
 
     /// A written type; a definition that is being stored will refer to a user's type by its id.

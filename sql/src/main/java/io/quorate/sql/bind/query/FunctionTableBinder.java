@@ -18,14 +18,15 @@ import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
-import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.type.RowTypes;
@@ -217,21 +218,17 @@ final class FunctionTableBinder {
         List<Expr> defined = FieldAccess.defined(row, fields);
         for (int i = 0; i < fields.size(); i++) {
             OutputColumn column = OutputColumn.computed(fields.get(i).name(), fields.get(i).type());
-            QualifiedName written = definitions.get(i).collation();
+            TypeName written = definitions.get(i).type();
+            long domain =
+                    DeclaredDomains.oidOf(
+                            TypeBinder.made(written, binding.context()), written.isArray());
+            QualifiedName name = definitions.get(i).collation();
             Collation collation =
-                    written == null ? null : new Derivations(binding).named(written, column.type());
-            if (TypeBinder.made(definitions.get(i).type(), binding.context())
-                    instanceof DomainType domain) {
-                values.add(new Domains(binding).checked(defined.get(i), domain));
-                columns.add(
-                        column.withDeclared(
-                                DeclaredType.of(
-                                        domain.oid(),
-                                        collation == null ? domain.collation() : collation)));
-            } else {
-                values.add(defined.get(i));
-                columns.add(column.withDeclared(DeclaredType.of(0, collation)));
-            }
+                    name == null
+                            ? DeclaredDomains.collationOf(domain, binding.context().schema())
+                            : new Derivations(binding).named(name, column.type());
+            values.add(new Domains(binding).checked(defined.get(i), domain));
+            columns.add(column.withDeclared(DeclaredType.of(domain, collation)));
         }
     }
 

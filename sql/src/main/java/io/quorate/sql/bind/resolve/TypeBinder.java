@@ -58,8 +58,8 @@ public final class TypeBinder {
                         ? Errors.at(name.position(), () -> resolve(name.name().last(), modifiers))
                         : null;
         TypeDescriptor made = type == null && context != null ? made(name, context) : null;
-        if (made instanceof TypeDescriptor.DomainType && name.isArray()) {
-            throw Errors.unsupported("an array of a domain", name.position());
+        if (made instanceof TypeDescriptor.DomainType && name.isArray() && made.type().isArray()) {
+            throw Errors.unsupported("an array of a domain over an array", name.position());
         }
         if (made != null) {
             type = made.type();

@@ -13,6 +13,7 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SetFunctions;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -89,7 +90,7 @@ public final class Inlining {
                 && attributes.settings().isEmpty()
                 && call.type().kind() != TypeKind.RECORD
                 && call.type().kind() != TypeKind.VOID
-                && schema.domain(routine.typeOid()) == null
+                && DeclaredDomains.oidOf(routine.typeOid(), schema) == 0
                 && caller.resolution() == null
                 && caller.inlined().size() < DEPTH_MAX
                 && !caller.inlined().contains(routine.oid())

@@ -16,12 +16,12 @@ import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.ResolvedFunction;
@@ -215,7 +215,7 @@ public final class RoutineCalls {
         for (int i = 0; i < parameters.size() && i < call.arguments().size(); i++) {
             long declared = binding.declaredType(call.arguments().get(i).value()).domain();
             long wanted = parameters.get(i).typeOid();
-            matches += schema.domain(wanted) == null ? 1 : wanted == declared ? 2 : 0;
+            matches += DeclaredDomains.oidOf(wanted, schema) == 0 ? 1 : wanted == declared ? 2 : 0;
         }
         return matches;
     }
@@ -304,16 +304,19 @@ public final class RoutineCalls {
                     match.isExpanded() && parameter.mode() == RoutineDescriptor.Mode.VARIADIC
                             ? new Expr.ArrayOf(List.copyOf(values.subList(i, values.size())), type)
                             : values.get(i);
-            TypeDescriptor.DomainType domain = schema.domain(parameter.typeOid());
-            if (domain != null) {
+            long domain = DeclaredDomains.oidOf(parameter.typeOid(), schema);
+            if (domain != 0) {
                 value =
                         expressions.checked(
                                 coercer.to(
                                         value,
-                                        domain.type(),
+                                        RoutineTypes.of(domain, schema),
                                         CastContext.ASSIGNMENT,
                                         call.position()),
                                 domain);
+            } else if (value instanceof Expr.Constant || value instanceof Expr.Row) {
+                // A row that is made for this call.
+                value = expressions.checked(value, 0);
             }
             types.add(type.sameTypeAs(SqlType.RECORD) ? value.type() : type);
             arguments.add(value);
@@ -323,13 +326,14 @@ public final class RoutineCalls {
                         List.copyOf(types),
                         RoutineTypes.result(routine, schema, actual).withTypmod(-1),
                         collationOf(parameters, match, written));
-        TypeDescriptor.DomainType result = schema.domain(routine.typeOid());
-        if (result != null) {
+        long domain = DeclaredDomains.oidOf(routine.typeOid(), schema);
+        if (domain != 0) {
             boolean derives = types.stream().anyMatch(Collation::appliesTo);
             binding.declare(
                     call,
-                    DeclaredType.of(
-                            result.oid(), derives ? signature.collation() : result.collation()));
+                    derives
+                            ? DeclaredType.of(domain, signature.collation())
+                            : DeclaredType.ofDomain(domain, schema));
         }
         return new Found(
                 routine,
@@ -348,12 +352,12 @@ public final class RoutineCalls {
                         : match.overload().parameters().places(written, parameters.size());
         Derivation all = Derivation.DEFAULT;
         for (int i = 0; i < call.arguments().size(); i++) {
-            TypeDescriptor.DomainType domain =
-                    places == null ? null : schema.domain(parameters.get(places[i]).typeOid());
+            long declared = places == null ? 0 : parameters.get(places[i]).typeOid();
             all =
                     all.and(
                             Derivations.ofDomainValue(
-                                    Derivation.implicit(domain == null ? null : domain.collation()),
+                                    Derivation.implicit(
+                                            DeclaredDomains.collationOf(declared, schema)),
                                     binding.declaredType(call.arguments().get(i).value())
                                             .collation()));
         }

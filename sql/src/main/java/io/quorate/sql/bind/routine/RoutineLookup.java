@@ -7,6 +7,7 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -80,7 +81,8 @@ public final class RoutineLookup {
                         instanceof ViewDescriptor view) {
             return view.oid();
         }
-        return TypeBinder.resolve(
+        SqlType resolved =
+                TypeBinder.resolve(
                         new TypeName(
                                 name,
                                 type.modifiers(),
@@ -88,8 +90,9 @@ public final class RoutineLookup {
                                 type.intervalFields(),
                                 false,
                                 type.position()),
-                        context)
-                .oid();
+                        context);
+        long declared = DeclaredDomains.oidOf(made, type.isArray());
+        return declared == 0 ? resolved.oid() : declared;
     }
 
     private long typeOfColumn(QualifiedName name) {

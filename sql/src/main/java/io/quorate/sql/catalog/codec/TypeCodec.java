@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
+import io.quorate.sql.catalog.TypeDescriptor.FieldDomain;
 import io.quorate.sql.catalog.TypeDescriptor.Label;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -19,6 +20,7 @@ public final class TypeCodec {
     private static final int DOMAIN = 2;
     private static final int COMPOSITE = 3;
     private static final int NESTED_DOMAIN = 4;
+    private static final int COMPOSITE_OF_DOMAINS = 5;
 
     private TypeCodec() {}
 
@@ -30,7 +32,8 @@ public final class TypeCodec {
                     case EnumType _ -> ENUM;
                     case TypeDescriptor.ExtensionType provided -> throw provided.unchangeable();
                     case DomainType made -> made.domain() == 0 ? DOMAIN : NESTED_DOMAIN;
-                    case CompositeType _ -> COMPOSITE;
+                    case CompositeType made ->
+                            made.domains().isEmpty() ? COMPOSITE : COMPOSITE_OF_DOMAINS;
                 });
         out.putVarLong(type.oid());
         out.putVarLong(type.arrayOid());
@@ -44,6 +47,9 @@ public final class TypeCodec {
                 DescriptorCodec.writeList(made.fields(), out, DescriptorCodec::writeField);
                 out.putVarInt(made.nextNumber());
                 out.putVarLong(made.relationOid());
+                if (!made.domains().isEmpty()) {
+                    DescriptorCodec.writeList(made.domains(), out, TypeCodec::writeFieldDomain);
+                }
             }
             case DomainType made -> {
                 DescriptorCodec.writeType(made.type(), out);
@@ -76,7 +82,7 @@ public final class TypeCodec {
                             schema,
                             name,
                             DescriptorCodec.readList(in, TypeCodec::readLabel));
-            case COMPOSITE ->
+            case COMPOSITE, COMPOSITE_OF_DOMAINS ->
                     new CompositeType(
                             oid,
                             arrayOid,
@@ -84,7 +90,10 @@ public final class TypeCodec {
                             name,
                             DescriptorCodec.readList(in, DescriptorCodec::readField),
                             in.getVarInt(),
-                            in.getVarLong());
+                            in.getVarLong(),
+                            kind == COMPOSITE
+                                    ? List.of()
+                                    : DescriptorCodec.readList(in, TypeCodec::readFieldDomain));
             case DOMAIN, NESTED_DOMAIN -> {
                 SqlType type = DescriptorCodec.readType(in);
                 CollationCodec.Flagged notNull = CollationCodec.readFlagged(in);
@@ -108,6 +117,15 @@ public final class TypeCodec {
             }
             default -> throw new CorruptBytes("a type of kind " + kind);
         };
+    }
+
+    private static void writeFieldDomain(FieldDomain field, ByteWriter out) {
+        out.putVarInt(field.number());
+        out.putVarLong(field.domain());
+    }
+
+    private static FieldDomain readFieldDomain(ByteReader in) {
+        return new FieldDomain(in.getVarInt(), in.getVarLong());
     }
 
     private static void writeLabel(Label label, ByteWriter out) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.resolve;
 
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -12,6 +13,7 @@ import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The collations that descriptors record. Below cluster version 3 they record none: `"C"`, `"POSIX"` and `"default"`
@@ -54,10 +56,15 @@ public final class ColumnCollations {
                 : null;
     }
 
-    /// 0A000 for an ICU collation on an attribute of a composite type, which records none.
-    public static void refuseLocale(QualifiedName written, SqlType type, DdlSession session) {
-        if (Collation.localeOf(named(written, type, session)) != null) {
-            throw DdlErrors.unsupported("an ICU collation on an attribute", written.position());
+    /// An attribute of a composite type records no collation and has that of its domain: 0A000 if the clause asks for
+    /// another order.
+    public static void requireOnAttribute(
+            QualifiedName written, SqlType type, long domain, DdlSession session) {
+        Collation ofDomain = DeclaredDomains.collationOf(domain, session.changes().known());
+        if (!Objects.equals(
+                Collation.localeOf(named(written, type, session)), Collation.localeOf(ofDomain))) {
+            throw DdlErrors.unsupported(
+                    "COLLATE that changes the order of an attribute", written.position());
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.resolve;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.parse.ast.Expression;
@@ -30,6 +31,11 @@ public final class TypeResolver {
                         ObjectNames.schemaOf(written.name()), parts.getLast(), searchPath);
     }
 
+    /// See [DeclaredDomains].
+    public static long declaredOid(TypeName written, Schema schema, List<String> searchPath) {
+        return DeclaredDomains.oidOf(made(written, schema, searchPath), written.isArray());
+    }
+
     /// As values have it: for a domain its base type. 42704 where there is no such type.
     public static SqlType resolve(TypeName written, Schema schema, List<String> searchPath) {
         TypeDescriptor made = made(written, schema, searchPath);
@@ -43,8 +49,8 @@ public final class TypeResolver {
         if (!written.isArray()) {
             return made.type();
         }
-        if (made instanceof TypeDescriptor.DomainType) {
-            throw DdlErrors.unsupported("an array of a domain", written.position());
+        if (made instanceof TypeDescriptor.DomainType && made.type().isArray()) {
+            throw DdlErrors.unsupported("an array of a domain over an array", written.position());
         }
         return Check.present(SqlType.arrayOf(made.type()), "an enum has a type of arrays");
     }

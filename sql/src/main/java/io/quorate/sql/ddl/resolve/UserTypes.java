@@ -16,7 +16,10 @@ import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
@@ -62,6 +65,7 @@ public final class UserTypes {
         Schema schema = changes.known();
         String name = free(statement.name(), schemaName, schema);
         List<SqlType.Field> fields = new ArrayList<>();
+        List<TypeDescriptor.FieldDomain> domains = new ArrayList<>();
         for (TableExpression.ColumnType attribute : statement.attributes()) {
             String fieldName = attribute.name().text();
             if (fields.stream().anyMatch(field -> field.name().equals(fieldName))) {
@@ -69,14 +73,13 @@ public final class UserTypes {
                         ErrorCode.DUPLICATE_COLUMN,
                         "column \"" + fieldName + "\" specified more than once");
             }
-
-            if (TypeResolver.made(attribute.type(), schema, session.searchPath())
-                    instanceof DomainType) {
-                throw DdlErrors.unsupported("an attribute of a domain", attribute.position());
+            long domain = nestedDomain(attribute.type(), session);
+            if (domain != 0) {
+                domains.add(new TypeDescriptor.FieldDomain(fields.size() + 1, domain));
             }
             SqlType type = TypeResolver.resolve(attribute.type(), schema, session.searchPath());
             if (attribute.collation() != null) {
-                ColumnCollations.refuseLocale(attribute.collation(), type, session);
+                ColumnCollations.requireOnAttribute(attribute.collation(), type, domain, session);
             }
             fields.add(new SqlType.Field(fields.size() + 1, fieldName, type));
         }
@@ -93,7 +96,29 @@ public final class UserTypes {
                         name,
                         fields,
                         fields.size() + 1,
-                        meta.allocateIds(1)));
+                        meta.allocateIds(1),
+                        domains));
+    }
+
+    /// The declared oid of an attribute, or of what a domain is over. Throws if older nodes could not read it.
+    public static long nestedDomain(TypeName written, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        long domain = TypeResolver.declaredOid(written, changes.known(), session.searchPath());
+        if (domain != 0) {
+            changes.requireNestedDomains();
+        }
+        return domain;
+    }
+
+    /// Throws if the statement names an array of a domain that older nodes could not read.
+    public static void requireDomainArrays(Statement statement, DdlSession session) {
+        Trees.walk(
+                statement,
+                node -> {
+                    if (node instanceof TypeName type && type.isArray()) {
+                        nestedDomain(type, session);
+                    }
+                });
     }
 
     public static String free(QualifiedName name, String schemaName, Schema schema) {
@@ -238,15 +263,11 @@ public final class UserTypes {
         SchemaTransaction changes = session.changes();
         Schema schema = changes.known();
         String name = free(statement.name(), schemaName, schema);
-
-        TypeDescriptor below = TypeResolver.made(statement.type(), schema, session.searchPath());
-        DomainType over = below instanceof DomainType domain ? domain : null;
-        if (over != null) {
-            changes.requireNestedDomains();
-        }
+        long over = nestedDomain(statement.type(), session);
         SqlType base = TypeResolver.resolve(statement.type(), schema, session.searchPath());
         boolean notNull = false;
-        String defaultSql = over == null ? null : over.defaultSql();
+        DomainType below = schema.domain(over);
+        String defaultSql = below == null ? null : below.defaultSql();
         List<CheckDescriptor> checks = new ArrayList<>();
         for (Constraint constraint : statement.constraints()) {
             switch (constraint) {
@@ -278,8 +299,12 @@ public final class UserTypes {
                         notNull,
                         defaultSql,
                         checks,
-                        over == null ? 0 : over.oid(),
-                        ColumnCollations.of(statement.collation(), base, over, session)));
+                        over,
+                        ColumnCollations.of(
+                                statement.collation(),
+                                base,
+                                TypeResolver.made(statement.type(), schema, session.searchPath()),
+                                session)));
     }
 
     public static String checkName(
@@ -299,7 +324,7 @@ public final class UserTypes {
     public static List<ColumnDescriptor> columnsOf(TypeDescriptor type, TableDescriptor table) {
         List<ColumnDescriptor> found = new ArrayList<>();
         for (ColumnDescriptor column : table.visibleColumns()) {
-            if (column.type().oid() == type.arrayOid()) {
+            if (column.type().oid() == type.arrayOid() || column.domain() == type.arrayOid()) {
                 found.add(column);
             }
         }

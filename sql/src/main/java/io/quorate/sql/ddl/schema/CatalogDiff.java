@@ -261,6 +261,7 @@ final class CatalogDiff {
         depend(traits, type.type());
         switch (type) {
             case TypeDescriptor.DomainType domain -> {
+                traits.oids().add(domain.arrayOid());
                 depend(traits, domain.domain());
                 if (domain.collation() != null) {
                     depend(traits, domain.collation().oid());
@@ -268,8 +269,10 @@ final class CatalogDiff {
                 depend(traits, domain.defaultSql());
                 domain.checks().forEach(check -> add(traits, check));
             }
-            case TypeDescriptor.CompositeType composite ->
-                    traits.oids().add(composite.relationOid());
+            case TypeDescriptor.CompositeType composite -> {
+                traits.oids().add(composite.relationOid());
+                composite.domains().forEach(field -> depend(traits, field.domain()));
+            }
             case TypeDescriptor.EnumType _, TypeDescriptor.ExtensionType _ -> {}
         }
         return traits;

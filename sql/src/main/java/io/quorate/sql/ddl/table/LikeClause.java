@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Relation;
@@ -52,7 +53,7 @@ public final class LikeClause {
         } else if (UserTypes.find(name, schema, session)
                 instanceof TypeDescriptor.CompositeType type) {
             session.principal().require(Right.USAGE, Securable.of(type));
-            source = asTable(type);
+            source = asTable(type, schema);
         } else {
             throw new QuorateException(
                             ErrorCode.UNDEFINED_TABLE,
@@ -61,19 +62,24 @@ public final class LikeClause {
         }
     }
 
-    private static TableDescriptor asTable(TypeDescriptor.CompositeType type) {
+    private static TableDescriptor asTable(TypeDescriptor.CompositeType type, Schema schema) {
         return new TableDraft(type.relationOid(), type.schema(), type.name())
                 .columns(
                         type.fields().stream()
                                 .map(field ->
                                         new ColumnDescriptor(
-                                                field.number(),
-                                                field.name(),
-                                                field.type(),
-                                                false,
-                                                null,
-                                                Identity.NONE,
-                                                null))
+                                                        field.number(),
+                                                        field.name(),
+                                                        field.type(),
+                                                        false,
+                                                        null,
+                                                        Identity.NONE,
+                                                        null)
+                                                .withDomain(type.domainOf(field.number()))
+                                                .withCollation(
+                                                        DeclaredDomains.collationOf(
+                                                                type.domainOf(field.number()),
+                                                                schema)))
                                 .toList())
                 .primary(TableBuilder.hiddenPrimary(1))
                 .build();

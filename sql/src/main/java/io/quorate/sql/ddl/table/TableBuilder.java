@@ -194,8 +194,9 @@ public final class TableBuilder {
         ColumnDescriptor column =
                 new ColumnDescriptor(id, name, type, isSerial, null, Identity.NONE, null);
         TypeDescriptor made = TypeResolver.made(definition.type(), schema, session.searchPath());
-        if (made instanceof TypeDescriptor.DomainType domain) {
-            column = column.withDomain(domain.oid());
+        long domain = TypeResolver.declaredOid(definition.type(), schema, session.searchPath());
+        if (domain != 0) {
+            column = column.withDomain(domain);
         }
         column =
                 column.withCollation(

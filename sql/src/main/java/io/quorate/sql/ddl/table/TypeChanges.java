@@ -222,7 +222,7 @@ final class TypeChanges {
         Schema schema = session.changes().known();
         SqlType type = TypeResolver.resolve(action.type(), schema, session.searchPath());
         TypeDescriptor made = TypeResolver.made(action.type(), schema, session.searchPath());
-        long domain = made instanceof TypeDescriptor.DomainType ? made.oid() : 0;
+        long domain = TypeResolver.declaredOid(action.type(), schema, session.searchPath());
         ColumnDescriptor changed =
                 old.withType(type)
                         .withDomain(domain)

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -108,6 +109,7 @@ public final class DomainChanges {
             ErrorCode code,
             String what,
             DdlSession session) {
+        refuseInsideColumns(domain, session.changes().known());
         for (TableDescriptor table : usersOf(domain, session.changes().known())) {
             for (ColumnDescriptor column : table.columns()) {
                 boolean breaks =
@@ -129,6 +131,21 @@ public final class DomainChanges {
                             .withObject(
                                     ErrorObject.ofColumn(
                                             table.schema(), table.name(), column.name()));
+                }
+            }
+        }
+    }
+
+    /// As in PostgreSQL, the elements and fields of stored values are not validated.
+    private static void refuseInsideColumns(DomainType domain, Schema schema) {
+        for (TableDescriptor table : schema.tables()) {
+            for (ColumnDescriptor column : table.visibleColumns()) {
+                if (DeclaredDomains.ofParts(column.type(), column.domain(), schema).stream()
+                        .anyMatch(each -> each.oid() == domain.oid())) {
+                    throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cannot alter type \"%s\" because column \"%s.%s\" uses it"
+                                    .formatted(domain.name(), table.name(), column.name()));
                 }
             }
         }

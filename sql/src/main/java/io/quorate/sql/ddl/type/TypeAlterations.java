@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.resolve.UserTypes;
@@ -80,6 +81,7 @@ public final class TypeAlterations {
             CompositeType type, AttributeAction action, DdlSession session) {
         List<SqlType.Field> fields = new ArrayList<>(type.fields());
         int next = type.nextNumber();
+        CompositeType changed = type;
         switch (action) {
             case AttributeAction.Add add -> {
                 refuseTaken(type, add.attribute().name());
@@ -88,13 +90,17 @@ public final class TypeAlterations {
                                 add.attribute().type(),
                                 session.changes().known(),
                                 session.searchPath());
+                long domain = UserTypes.nestedDomain(add.attribute().type(), session);
                 QualifiedName collation = add.attribute().collation();
-                if (collation != null && !Collations.isOlderName(collation.last())) {
+                if (collation != null && domain != 0) {
+                    ColumnCollations.requireOnAttribute(collation, added, domain, session);
+                } else if (collation != null && !Collations.isOlderName(collation.last())) {
                     // Older releases accept the clause here.
                     session.warn(
                             "01000",
                             "COLLATE has no effect on an attribute: it sorts by code point");
                 }
+                changed = type.withDomain(next, domain);
                 fields.add(new SqlType.Field(next++, add.attribute().name().text(), added));
             }
             case AttributeAction.Drop drop -> {
@@ -104,6 +110,7 @@ public final class TypeAlterations {
                     return type;
                 }
                 SqlType.Field field = fields.remove(require(index, type, drop.attribute()));
+                changed = type.withDomain(field.number(), 0);
                 String described =
                         "column "
                                 + field.name()
@@ -121,6 +128,9 @@ public final class TypeAlterations {
                 SqlType other =
                         TypeResolver.resolve(
                                 alter.type(), session.changes().known(), session.searchPath());
+                changed =
+                        type.withDomain(fields.get(index).number(), 0)
+                                .withDomain(next, UserTypes.nestedDomain(alter.type(), session));
                 fields.set(index, new SqlType.Field(next++, alter.attribute().text(), other));
             }
             case AttributeAction.Rename rename -> {
@@ -138,7 +148,7 @@ public final class TypeAlterations {
         if (fields.isEmpty()) {
             throw DdlErrors.unsupported("a type without attributes", 0);
         }
-        return type.withFields(fields, next);
+        return changed.withFields(fields, next);
     }
 
     private static int indexOf(CompositeType type, Name attribute) {

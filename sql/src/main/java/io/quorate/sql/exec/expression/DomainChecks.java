@@ -1,9 +1,14 @@
 package io.quorate.sql.exec.expression;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.TypedDatum;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Lets through the values that a domain has, and refuses all others.
@@ -11,9 +16,14 @@ final class DomainChecks {
     private DomainChecks() {}
 
     /// @param conditions in the order of the domain's checks, over a row of the value alone
-    static Evaluator evaluator(Expr.DomainValue domain, Evaluator operand, Evaluator[] conditions) {
+    /// @param parts in the order of its part checks
+    static Evaluator evaluator(
+            Expr.DomainValue domain, Evaluator operand, Evaluator[] conditions, Evaluator[] parts) {
         return (frame, row) -> {
             Object value = operand.evaluate(frame, row);
+            for (int i = 0; i < parts.length; i++) {
+                checkPart(frame, value, domain.parts().get(i).field(), parts[i]);
+            }
             if (value == null && domain.notNull()) {
                 throw new QuorateException(
                         ErrorCode.NOT_NULL_VIOLATION,
@@ -33,5 +43,18 @@ final class DomainChecks {
             }
             return value;
         };
+    }
+
+    private static void checkPart(Frame frame, @Nullable Object value, int field, Evaluator check) {
+        if (value instanceof SqlArray array) {
+            for (int i = 0; i < array.size(); i++) {
+                Cancellation.step();
+                check.evaluate(frame, new @Nullable Object[] {array.get(i)});
+            }
+        } else if (value instanceof List<?> fields && field < fields.size()) {
+            // A routine's variable may be older than the last attribute.
+            check.evaluate(
+                    frame, new @Nullable Object[] {((TypedDatum) fields.get(field)).value()});
+        }
     }
 }

@@ -81,6 +81,10 @@ public final class ExpressionCompiler {
                             compileAll(
                                     domain.checks().stream()
                                             .map(BoundStatement.BoundCheck::condition)
+                                            .toList()),
+                            compileAll(
+                                    domain.parts().stream()
+                                            .map(Expr.DomainValue.PartCheck::check)
                                             .toList()));
             // The other parts do not matter, and are not looked at.
             case Expr.And and when and.children().contains(Expr.Constant.FALSE) ->

@@ -164,7 +164,7 @@ public final class SystemFunctions {
                                 : Objects.requireNonNullElse(
                                         names(c).nameOf(SqlType.REGTYPE, longAt(a, 0)), "???");
                     }
-                    if (Types.builtIn(type.oid()) == null) {
+                    if (Types.builtIn(intAt(a, 0)) == null) {
                         // A user's type, qualified as the search path requires.
                         return c.format().names().nameOf(SqlType.REGTYPE, longAt(a, 0));
                     }

@@ -11,6 +11,7 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Portal.RowSink;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.bind.ProcedureCall;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -247,7 +248,11 @@ final class Body implements BodyRunner {
 
     @Override
     public void checkDomain(@Nullable Object value, BodyType type) {
-        TypeDescriptor domain = session.schema().type(type.domain());
+        TypeDescriptor ofWhole = session.schema().type(type.domain());
+        TypeDescriptor domain =
+                ofWhole != null
+                        ? ofWhole
+                        : DeclaredDomains.ofElements(type.domain(), session.schema());
         if (domain == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT,
@@ -262,7 +267,7 @@ final class Body implements BodyRunner {
                                 new BodyPlan(
                                         "SQL expression",
                                         "$1",
-                                        BodyTypes.domainCheck(domain),
+                                        BodyTypes.domainCheck(domain, ofWhole == null),
                                         null));
         evaluate(check, Variables.numbered(List.of(type.type()), new Object[] {value}));
     }

@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
@@ -44,7 +45,7 @@ final class BodyTypes {
         }
         return BodyType.of(
                 TypeBinder.resolve(name, context),
-                made instanceof TypeDescriptor.DomainType ? made.oid() : 0,
+                DeclaredDomains.oidOf(made, name.isArray()),
                 context.schema());
     }
 
@@ -63,7 +64,7 @@ final class BodyTypes {
         Schema schema = session.schema();
         TypeDescriptor made = schema.findType(namespaceOf(name), name.last(), session.searchPath());
         if (made != null && made.type().hasKnownFields()) {
-            return BodyType.of(made.type());
+            return BodyType.of(made.type(), 0, schema);
         }
         Relation relation = session.requireRelation(name, schema);
         List<OutputColumn> fields = new ArrayList<>();
@@ -80,14 +81,14 @@ final class BodyTypes {
         return new BodyType(type, 0, List.copyOf(fields));
     }
 
-    /// `SELECT $1::domain`.
-    static Query domainCheck(TypeDescriptor domain) {
+    /// `SELECT $1::domain`, or `$1::domain[]`.
+    static Query domainCheck(TypeDescriptor domain, boolean isArray) {
         return Statements.valueOf(
                 new Expression.Parameter(1, 0),
                 new TypeName(
                         Statements.name(domain.schema(), domain.name()),
                         List.of(),
-                        List.of(),
+                        isArray ? List.of(TypeName.UNBOUNDED) : List.of(),
                         null,
                         false,
                         0));

@@ -6,6 +6,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -14,7 +16,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
@@ -32,6 +33,7 @@ import io.quorate.sql.session.state.SessionScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// ADMIN CHECK TABLE and REINDEX. A partitioned table stands for its partitions, and a partition in shared storage for
@@ -127,9 +129,7 @@ final class IntegrityStatements {
                 table.withColumns(
                         table.columns().stream()
                                 .map(column ->
-                                        isNotValid(schema.domain(column.domain()), schema)
-                                                ? column
-                                                : column.withDomain(0))
+                                        isNotValid(column, schema) ? column : column.withDomain(0))
                                 .toList(),
                         table.nextColumnId());
         BindContext context = new BindContext(schema, session.searchPath(), session.format());
@@ -137,12 +137,13 @@ final class IntegrityStatements {
                 planner.conversion(binder.conversion(plain, table, Map.of(), context)));
     }
 
-    /// Whether stored values may violate the domain.
-    private static boolean isNotValid(@Nullable DomainType domain, Schema schema) {
-        return domain != null
-                && !domain.chain(schema).stream()
-                        .flatMap(each -> each.checks().stream())
-                        .allMatch(CheckDescriptor::validated);
+    /// Whether stored values may violate a domain of the column.
+    private static boolean isNotValid(ColumnDescriptor column, Schema schema) {
+        return !Stream.concat(
+                        DeclaredDomains.ofWhole(column.domain(), schema).stream(),
+                        DeclaredDomains.ofParts(column.type(), column.domain(), schema).stream())
+                .flatMap(each -> each.checks().stream())
+                .allMatch(CheckDescriptor::validated);
     }
 
     /// Returns the command tag.

@@ -5,6 +5,7 @@ import static io.quorate.sql.system.view.Oids.INFORMATION_SCHEMA;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
@@ -61,6 +62,7 @@ public final class InformationColumns {
                 setType(row, schema, column.type(), "udt");
                 setDomain(row, schema.type(domains.get(number - 1)));
                 CollationFamily.setName(row, column.collation(), schema);
+                setDomainArray(row, schema, domains.get(number - 1), "udt");
             }
         }
         for (TableDescriptor table : ListedTable.tables(schema)) {
@@ -75,6 +77,7 @@ public final class InformationColumns {
                 setType(row, schema, column.type(), "udt");
                 setDomain(row, schema.type(column.domain()));
                 CollationFamily.setName(row, column.collation(), schema);
+                setDomainArray(row, schema, column.domain(), "udt");
                 if (column.isGenerated()) {
                     row.setYesNo("is_identity", false)
                             .set("is_generated", "ALWAYS")
@@ -150,6 +153,14 @@ public final class InformationColumns {
                                     .set("dtd_identifier", Integer.toString(field.number()))
                                     .setYesNo("is_derived_reference_attribute", false);
                     setSizes(setType(row, schema, field.type(), "attribute_udt"), field.type());
+                    long declared = composite.domainOf(field.number());
+                    TypeDescriptor domain = schema.domain(declared);
+                    if (domain != null) {
+                        row.set("data_type", "USER-DEFINED")
+                                .set("attribute_udt_schema", domain.schema())
+                                .set("attribute_udt_name", domain.name());
+                    }
+                    setDomainArray(row, schema, declared, "attribute_udt");
                 }
             }
         }
@@ -178,6 +189,16 @@ public final class InformationColumns {
             row.setDatabase("domain_catalog")
                     .set("domain_schema", domain.schema())
                     .set("domain_name", domain.name());
+        }
+    }
+
+    /// Names the type anew if it is an array of a domain.
+    private static void setDomainArray(
+            RowSet.Row row, Schema schema, long declared, String prefix) {
+        TypeDescriptor element = DeclaredDomains.ofElements(declared, schema);
+        if (element != null) {
+            row.set(prefix + "_schema", element.schema())
+                    .set(prefix + "_name", "_" + element.name());
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
@@ -224,11 +225,22 @@ public final class ClassFamily {
         for (TypeDescriptor type : schema.types()) {
             if (type instanceof TypeDescriptor.CompositeType made) {
                 for (SqlType.Field field : made.fields()) {
-                    column(
-                            rows,
-                            made.relationOid(),
-                            field.number(),
-                            new ViewColumn(field.name(), field.type(), false));
+                    RowSet.Row row =
+                            column(
+                                    rows,
+                                    made.relationOid(),
+                                    field.number(),
+                                    new ViewColumn(field.name(), field.type(), false));
+                    long domain = made.domainOf(field.number());
+                    if (domain != 0) {
+                        row.set("atttypid", domain)
+                                .set("atttypmod", -1)
+                                .set(
+                                        "attcollation",
+                                        CollationFamily.oid(
+                                                DeclaredDomains.collationOf(domain, schema),
+                                                types.of(field.type()).collation()));
+                    }
                 }
             }
         }

@@ -140,7 +140,9 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                                 type instanceof TypeDescriptor.DomainType
                                         && view.columns().stream()
                                                 .anyMatch(column ->
-                                                        column.type().sameTypeAs(type.type())));
+                                                        column.type().sameTypeAs(type.type())
+                                                                || column.type().oid()
+                                                                        == type.type().arrayOid()));
         List<Long> none = Collections.nCopies(view.columns().size(), 0L);
         try {
             return possible

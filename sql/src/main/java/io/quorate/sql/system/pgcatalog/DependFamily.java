@@ -31,6 +31,7 @@ import io.quorate.sql.textsearch.Dictionary;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.textsearch.catalog.TextSearchObject;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.collation.Collation;
 import java.util.LinkedHashSet;
@@ -157,12 +158,12 @@ public final class DependFamily {
         add(type(type.arrayOid()), self, INTERNAL);
         if (type instanceof TypeDescriptor.CompositeType composite) {
             add(relation(composite.relationOid(), 0), self, INTERNAL);
-            composite
-                    .fields()
-                    .forEach(field ->
-                            onType(
-                                    relation(composite.relationOid(), field.number()),
-                                    field.type().oid()));
+            for (SqlType.Field field : composite.fields()) {
+                long domain = composite.domainOf(field.number());
+                onType(
+                        relation(composite.relationOid(), field.number()),
+                        domain == 0 ? field.type().oid() : domain);
+            }
         } else if (type instanceof TypeDescriptor.DomainType domain) {
             onType(self, domain.domain() == 0 ? domain.type().oid() : domain.domain());
             onCollation(self, domain.collation());

@@ -2,6 +2,7 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -97,6 +98,11 @@ public final class TypeFamily {
                     .set("oid", made.arrayOid())
                     .set("typowner", RoleFamily.owner(schema, made.oid()))
                     .set("typname", "_" + made.name())
+                    .set(
+                            "typcollation",
+                            CollationFamily.oid(
+                                    DeclaredDomains.collationOf(made.oid(), schema),
+                                    entry.collation()))
                     .set("typnamespace", namespace);
         }
         return row;

@@ -164,7 +164,8 @@ final class DescriptorCodecTest {
                                 new SqlType.Field(2, "x", SqlType.INT4),
                                 new SqlType.Field(3, "m", mood.type())),
                         4,
-                        20_015);
+                        20_015,
+                        List.of(new TypeDescriptor.FieldDomain(2, 20_900)));
         assertThat(TypeCodec.read(TypeCodec.write(point))).isEqualTo(point);
         assertThat(TypeCodec.read(TypeCodec.write(mood))).isEqualTo(mood);
         assertThat(TypeCodec.read(TypeCodec.write(domain))).isEqualTo(domain);

@@ -17,7 +17,7 @@ final class ClusterVersionTest {
     private static final String ROUTINES = "functions and procedures need";
     private static final String ROW_SECURITY = "row-level security needs";
     private static final String NULLS = "NULLS NOT DISTINCT needs";
-    private static final String DOMAINS = "a domain over a domain needs";
+    private static final String DOMAINS = "a domain inside another type needs";
 
     private static final String COLLATIONS = "collations need";
     private static final String BASE =
@@ -47,6 +47,8 @@ final class ClusterVersionTest {
                             "this kind of index needs",
                             "CREATE INDEX ON s.t USING gin ((ARRAY[k]))"),
                     new Case("this kind of index needs", "ALTER TABLE s.t ADD EXCLUDE (k WITH =)"),
+                    new Case(DOMAINS, "CREATE TYPE s.c AS (a s.d)"),
+                    new Case(DOMAINS, "CREATE TABLE s.u (a s.d[])"),
                     new Case(DOMAINS, "CREATE DOMAIN s.e AS s.d"));
 
     private static final List<Case> OTHER_WAYS =
@@ -60,6 +62,10 @@ final class ClusterVersionTest {
                             ROW_SECURITY,
                             "CREATE TABLE s.p (k int) PARTITION BY LIST (k); CREATE TABLE s.q PARTITION OF s.p DEFAULT"
                                     + "; CREATE POLICY p ON s.q USING (true)"),
+                    new Case(DOMAINS, "CREATE VIEW s.v AS SELECT '{}'::s.d[]"),
+                    new Case(
+                            DOMAINS,
+                            "CREATE TYPE s.c AS (k int); ALTER TYPE s.c ADD ATTRIBUTE a s.d"),
                     new Case(NULLS, "CREATE TABLE s.u (k int UNIQUE NULLS NOT DISTINCT)"),
                     new Case(NULLS, "ALTER TABLE s.t ADD UNIQUE NULLS NOT DISTINCT (k)"),
                     new Case(NULLS, "ALTER TABLE s.t ADD v int UNIQUE NULLS NOT DISTINCT"));
