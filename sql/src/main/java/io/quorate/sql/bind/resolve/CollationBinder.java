@@ -85,7 +85,7 @@ public final class CollationBinder {
     }
 
     private static boolean isRow(Expr value) {
-        return Objects.requireNonNullElse(value.type().element(), value.type()).hasKnownFields();
+        return CollationFunction.scalar(uncast(value).type()).hasKnownFields();
     }
 
     private Expr lowered(Expression written, Expr bound) {
@@ -229,7 +229,15 @@ public final class CollationBinder {
     }
 
     private Side side(Expr bound, Node written) {
-        return new Side(bound.type(), binding.declaredType(written));
+        return new Side(uncast(bound).type(), binding.declaredType(written));
+    }
+
+    /// An operator takes a row of a named type as a `record`, whose fields are not known.
+    private static Expr uncast(Expr value) {
+        return value instanceof Expr.Cast cast
+                        && CollationFunction.scalar(cast.type()).sameTypeAs(SqlType.RECORD)
+                ? cast.children().getFirst()
+                : value;
     }
 
     /// Null if the operator needs no locale.

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Descriptors in the key space, under `m`: the schema's version, then one key per database, namespace, type, table,
-/// sequence, view, routine, comment and role, and per object with rights of its own. Every change of the schema writes
-/// the version too, and which keys it changed.
+/// sequence, view, routine, collation, comment and role, and per object with rights of its own. Every change of the
+/// schema writes the version too, and which keys it changed.
 public final class CatalogStore {
     static final ByteSlice VERSION_KEY = ByteSlice.utf8("mv");
 
@@ -25,7 +25,9 @@ public final class CatalogStore {
             List.of(
                     new KeyRange(CatalogRow.DATABASES.prefix(), CatalogRow.CHANGES.prefix()),
                     KeyRange.prefix(CatalogRow.RIGHTS.prefix()),
-                    KeyRange.prefix(CatalogRow.NAMESPACES.prefix()),
+                    new KeyRange(
+                            CatalogRow.NAMESPACES.prefix(),
+                            KeyRange.prefix(CatalogRow.COLLATIONS.prefix()).end()),
                     KeyRange.prefix(CatalogRow.ROLES.prefix()),
                     new KeyRange(CatalogRow.SEQUENCES.prefix(), ByteSlice.utf8("n")));
 
