@@ -54,6 +54,9 @@ public final class IndexRebuilds {
             if (chosen.test(index)) {
                 IndexDescriptor rebuilt = index.withStorage(meta.allocateIds(1), 1);
                 new Backfill(session).index(table, rebuilt, session.hiddenColumns(table));
+                if (rebuilt.isExclusion()) {
+                    Backfill.checkExclusion(table, rebuilt, session);
+                }
                 indexes.add(rebuilt);
             } else {
                 indexes.add(index);
