@@ -121,15 +121,24 @@ public final class LoadCommand implements WriteCommand {
         private SstFormat.@Nullable Writer records;
         private long bytes;
 
+        /// Index entries mostly have the value of the one before, and so its record.
+        private @Nullable ByteSlice lastValue;
+
+        private ByteSlice lastRecord = ByteSlice.EMPTY;
+
         void add(ByteSlice key, ByteSlice value) {
             Timestamp start = request.start();
             boolean isShort = ShortValue.fits(value);
             if (!isShort) {
                 put(Family.DEFAULT, VersionKey.encode(key, start), value);
             }
-            WriteRecord record =
-                    new WriteRecord(WriteRecord.Kind.PUT, start, false, isShort ? value : null);
-            put(Family.WRITE, VersionKey.encode(key, commit), record.encode());
+            if (!value.equals(lastValue)) {
+                lastValue = value;
+                lastRecord =
+                        new WriteRecord(WriteRecord.Kind.PUT, start, false, isShort ? value : null)
+                                .encode();
+            }
+            put(Family.WRITE, VersionKey.encode(key, commit), lastRecord);
         }
 
         private void put(Family family, ByteSlice key, ByteSlice value) {

@@ -32,14 +32,20 @@ final class IndexCheck {
     }
 
     void expectEntry(CheckedRows.Row row, Lookups lookups) {
-        rows.entries(index, row.values(), row.key()).forEach(entry -> expect(entry, row, lookups));
+        // The entries keep one row alive, so it counts once.
+        long retainedBytes = row.storedBytes();
+        for (TableRows.IndexEntry entry : rows.entries(index, row.values(), row.key())) {
+            expect(entry, row, retainedBytes, lookups);
+            retainedBytes = 0;
+        }
     }
 
-    private void expect(TableRows.IndexEntry entry, CheckedRows.Row row, Lookups lookups) {
+    private void expect(
+            TableRows.IndexEntry entry, CheckedRows.Row row, long retainedBytes, Lookups lookups) {
         expectedEntries++;
         lookups.add(
                 entry.key(),
-                row.storedBytes(),
+                retainedBytes,
                 value -> {
                     if (entry.value().equals(value)) {
                         return;

@@ -45,9 +45,9 @@ enum IndexMethod {
                         .extractor()
                         .extract(rows.typeOf(index, column), value, terms::add);
                 for (ByteSlice term : terms.distinct()) {
-                    entries.add(
-                            new IndexEntry(
-                                    keys.key(column, term, reference), TermKeys.VALUE, false));
+                    ByteSlice key = keys.key(column, term, reference);
+                    int termEnd = key.length() - reference.length();
+                    entries.add(new IndexEntry(key, TermKeys.VALUE, false, termEnd));
                 }
             }
             return entries;

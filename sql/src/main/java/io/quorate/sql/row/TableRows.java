@@ -97,7 +97,10 @@ public final class TableRows {
     }
 
     /// An entry of an index other than the primary one.
-    public record IndexEntry(ByteSlice key, ByteSlice value, boolean mustBeUnique) {
+    ///
+    /// @param termEnd where the row's reference begins in the key, if the entries of many rows differ only in that;
+    ///     otherwise 0
+    public record IndexEntry(ByteSlice key, ByteSlice value, boolean mustBeUnique, int termEnd) {
         private static final Comparator<IndexEntry> BY_KEY = Comparator.comparing(IndexEntry::key);
 
         /// The entry that has this one's key, among entries in key order.
@@ -233,7 +236,7 @@ public final class TableRows {
             out.putRaw(reference);
         }
         ByteSlice value = entryValue(index, row, unique ? reference : ByteSlice.EMPTY);
-        return new IndexEntry(out.toSlice(), value, unique);
+        return new IndexEntry(out.toSlice(), value, unique, 0);
     }
 
     private ByteSlice entryValue(

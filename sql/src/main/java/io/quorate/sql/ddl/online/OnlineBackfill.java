@@ -142,7 +142,7 @@ final class OnlineBackfill implements AutoCloseable {
                 for (; row != null && count < batchRows; row = cursor.next()) {
                     Cancellation.step();
                     List<IndexEntry> ofRow = rows.entriesOf(row.key(), row.value());
-                    ofRow.forEach(entry -> entries.add(entry.key(), entry.value()));
+                    ofRow.forEach(entries::add);
                     entriesLeft += ofRow.size();
                     if (ofRow.isEmpty()) {
                         rowsDone++;

@@ -162,7 +162,7 @@ public final class TableLoad {
 
         void add(TableRows.IndexEntry entry, @Nullable Object[] row, long line) {
             if (!entry.mustBeUnique()) {
-                sorter().add(entry.key(), entry.value());
+                sorter().add(entry);
                 return;
             }
             @Nullable Object[] notes = new Object[1 + (tellsColumns ? 0 : positions.length)];
