@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.algebra.BoundTable;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
@@ -128,7 +129,8 @@ final class ChangedTables {
                     new PlanNode.GeneratedColumn(
                             each.position(),
                             table.columns().get(each.position()).isHidden(),
-                            compiler.compile(each.value())));
+                            compiler.compile(each.value()),
+                            Exprs.slots(each.value()).stream().boxed().toList()));
         }
         return compiled;
     }

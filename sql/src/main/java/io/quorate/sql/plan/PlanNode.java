@@ -495,7 +495,9 @@ public sealed interface PlanNode {
             Set<Integer> onDemand) {}
 
     /// A column that is computed from the others of its row.
-    record GeneratedColumn(int position, boolean hidden, Scalar value) {}
+    ///
+    /// @param inputs the positions of those that it reads
+    record GeneratedColumn(int position, boolean hidden, Scalar value, List<Integer> inputs) {}
 
     record NamedCheck(BoundCheck.Kind kind, String name, Scalar condition) {}
 }

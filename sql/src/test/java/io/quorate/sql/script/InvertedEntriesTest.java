@@ -62,6 +62,20 @@ final class InvertedEntriesTest {
     }
 
     @Test
+    void anUpdateComputesAnExpressionOnceIfItsInputsStay() {
+        answer(
+                """
+                CREATE FUNCTION noted(a int[]) RETURNS int[] IMMUTABLE LANGUAGE plpgsql
+                    AS $$ BEGIN RAISE NOTICE 'computed'; RETURN a; END $$;
+                ALTER TABLE t ADD n int; CREATE INDEX ON t USING gin (noted(a))
+                """);
+        assertThat(answer("UPDATE t SET n = 1 WHERE id = 1")).containsOnlyOnce("computed");
+
+        Statements.run(session, "UPDATE t SET id = id + 10; UPDATE t SET a = a[2:] || 7");
+        assertThat(answer(CHECK)).endsWith("ADMIN CHECK TABLE");
+    }
+
+    @Test
     void theCheckFindsSurplusEntriesWhichReindexRemoves() {
         ByteSlice cut = keyOf(1, 1).slice(0, Keys.INDEX_PREFIX_BYTES + 3);
         assertThat(checkWith(cut)).contains("XX002", "cannot be decoded");

@@ -199,6 +199,21 @@ final class RowWriter implements TableWriter {
         }
     }
 
+    /// The hidden columns of an update's old row. Those whose inputs the update left alone are the new row's.
+    private void computeOld(@Nullable Object[] oldRow, @Nullable Object[] newRow) {
+        for (PlanNode.GeneratedColumn column : changed.generated()) {
+            if (!column.hidden()) {
+                continue;
+            }
+            boolean isSame = true;
+            for (int input : column.inputs()) {
+                isSame &= oldRow[input] == newRow[input];
+            }
+            oldRow[column.position()] =
+                    isSame ? newRow[column.position()] : frame.evaluate(column.value(), oldRow);
+        }
+    }
+
     @Override
     public @Nullable Object[] decode(ByteSlice key, ByteSlice value) {
         return rows.decode(key, value);
@@ -289,7 +304,7 @@ final class RowWriter implements TableWriter {
             ByteSlice newKey,
             @Nullable Object[] newRow) {
         requireCurrent(oldKey, oldRow, "updated");
-        compute(oldRow, true);
+        computeOld(oldRow, newRow);
         for (IndexDescriptor index : table.secondary()) {
             if (oldKey.equals(newKey) && rows.sharesValues(index, oldRow, newRow)) {
                 continue;
@@ -336,7 +351,7 @@ final class RowWriter implements TableWriter {
             requireCurrent(oldKey, oldRow, "updated");
         }
         // The old row was buffered between the halves without its hidden generated columns.
-        compute(oldRow, true);
+        computeOld(oldRow, newRow);
         ByteSlice newValue = rows.rowValue(newRow);
         if (oldKey.equals(newKey)) {
             transaction.put(newKey, newValue);
