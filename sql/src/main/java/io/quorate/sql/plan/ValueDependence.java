@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.statistics.ColumnStatistics.Common;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.row.IndexTerms;
+import io.quorate.sql.type.TypeKind;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Whether the best plan depends on the values of parameters. As far as the statistics of tables tell, it does
 /// where a column is compared with one by `<` and its kin, and where some values of the column are much more
 /// frequent than others; tables without statistics are planned alike for all values. It also does where
-/// a value may be that of a partial index, where a limit decides how many rows are joined, where a value
+/// a value may be that of a partial index or an index expression, where a limit decides how many rows are joined, where a value
 /// chooses the branch of a CASE, and where it gives the terms to look up in an inverted index.
 final class ValueDependence {
     /// How many times as frequent as the average a value may be, or as rare.
@@ -145,7 +146,7 @@ final class ValueDependence {
         if (expr.children().stream().noneMatch(ValueDependence::hasParameter)) {
             return false;
         }
-        if (enablesRange(expr, table) || searchesTerms(expr, table)) {
+        if (enablesRange(expr, table) || searchesTerms(expr, table) || mayBeIndexed(expr, table)) {
             return true;
         }
         TableStatistics statistics = table.statistics();
@@ -211,6 +212,27 @@ final class ValueDependence {
                                 != null) {
                     return Exprs.isImmutable(expr.children().get(onLeft ? 1 : 0));
                 }
+            }
+        }
+        return false;
+    }
+
+    /// Whether the value of a parameter may make this an index expression, or part of one, as in `j -> $1`. Columns are
+    /// looked for by name, as in [#isInPredicate].
+    private static boolean mayBeIndexed(Expr expr, TableDescriptor table) {
+        if (expr.type().kind() == TypeKind.BOOL
+                || expr.children().stream()
+                        .noneMatch(child -> hasParameter(child) && Exprs.isRowless(child))) {
+            return false;
+        }
+        List<ColumnDescriptor> columns = table.columns();
+        BitSet slots = Exprs.slots(expr).get(0, columns.size());
+        for (ColumnDescriptor column : columns) {
+            String indexed = column.isHidden() ? column.defaultSql() : null;
+            if (indexed != null
+                    && slots.stream()
+                            .anyMatch(slot -> indexed.contains(columns.get(slot).name()))) {
+                return true;
             }
         }
         return false;

@@ -331,7 +331,8 @@ final class Explainer {
             case PlanNode.ViewScan scan -> names(scan);
             case PlanNode.Values values -> numbered("column", values.types().size());
             case PlanNode.FunctionScan scan ->
-                    Collections.nCopies(scan.calls().size() + 1, scan.alias());
+                    Collections.nCopies(
+                            scan.calls().size() + (scan.ordinality() ? 1 : 0), scan.alias());
             case PlanNode.Project project -> texts(project.expressions(), names(project.input()));
             case PlanNode.ProjectSet project ->
                     texts(project.expressions(), names(project.input()));
