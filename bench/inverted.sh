@@ -1,20 +1,23 @@
 #!/usr/bin/env bash
 # Inverted indexes on a million rows: Quorate with three nodes and PostgreSQL with two synchronous standbys, in turn.
 # It times the build of a jsonb, a tsvector and a trigram index, a selective search of each, and inserts into the table
-# with all three. The answers of both sides are compared.
+# with three, two and one of them. The answers of both sides are compared.
 #
-#   bench/inverted.sh                3 rounds
-#   ROWS=100000 ROUNDS=1 SECONDS_PER_RUN=2 bench/inverted.sh
+#   bench/inverted.sh                each build once, the rest in 3 rounds
+#   ROWS=100000 BUILDS=3 ROUNDS=5 SECONDS_PER_RUN=5 WARM_UP_SECONDS=20 bench/inverted.sh
+#   KINDS="jsonb tsvector" bench/inverted.sh
 #
 # Needs Debian's postgresql-15 (with pgbench), python3, and Maven for the build. Prints a Markdown table: the median of each
-# side, and how many times as fast as PostgreSQL Quorate was.
+# side, and how many times as fast as PostgreSQL Quorate was. Each single time goes to standard error at once.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 rows=${ROWS:-1000000}
 rounds=${ROUNDS:-3}
-seconds=${SECONDS_PER_RUN:-5}  # of one search, or of inserts
-warm_up=${WARM_UP_SECONDS:-10} # of each, on both sides
+builds=${BUILDS:-1}
+seconds=${SECONDS_PER_RUN:-1} # of one search, or of inserts
+warm_up=${WARM_UP_SECONDS:-6} # of each, for the JIT compiler
+kinds=${KINDS:-jsonb tsvector trigram}
 . bench/servers.sh
 
 # A row has three keys and six words. The words follow Zipf's law, so the searches ask for one frequent term, and for one
@@ -46,14 +49,13 @@ statement[trigram]="$found body ilike '%$rare%';"
 statement[insert]="\\set n random(10000, 1000000)
 insert into doc (j, body) values (jsonb_build_object('kind', 1, 'customer', :n::int, 'state', 'new'), '$others w' || :n::int);"
 sides="Quorate PostgreSQL"
-kinds="jsonb tsvector trigram"
 
 talk() { # side statement
   psql -qXAt -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "${port[$1]}" -U quorate -d quorate -c "$2"
 }
 
 note() { # measure side milliseconds
-  printf '%s\t%s\t%s\n' "$1" "$2" "$3" >>"$work/results"
+  printf '%s\t%s\t%s\n' "$1" "$2" "$3" | tee -a "$work/results" >&2
 }
 
 latency() { # side kind seconds clients; prints milliseconds for each statement of all clients together
@@ -64,7 +66,8 @@ latency() { # side kind seconds clients; prints milliseconds for each statement 
 
 repeat() { # measure kind clients
   local round side milliseconds
-  for side in $sides; do latency "$side" "$2" "$warm_up" "$3" >/dev/null; done
+  latency Quorate "$2" "$warm_up" "$3" >/dev/null
+  latency PostgreSQL "$2" 1 "$3" >/dev/null
   for ((round = 1; round <= rounds; round++)); do
     for side in $sides; do
       milliseconds=$(latency "$side" "$2" "$seconds" "$3")
@@ -82,7 +85,7 @@ for side in $sides; do
   talk "$side" "begin; truncate doc; copy doc from stdin; commit" <"$work/doc"
 done
 
-for ((round = 1; round <= rounds; round++)); do
+for ((round = 1; round <= builds; round++)); do
   for kind in $kinds; do
     for side in $sides; do
       if ((round > 1)); then talk "$side" "drop index doc_$kind"; fi
@@ -105,7 +108,13 @@ for kind in $kinds; do
   keys=$(talk Quorate "explain analyze ${statement[$kind]}" | sed -n 's/^Keys Read: //p')
   repeat "Search, $kind (${ours%%|*} rows, $keys keys read)" "$kind" 1
 done
-repeat "Insert, 8 clients" insert 8
+
+while true; do
+  repeat "Insert, 8 clients, indexes: $kinds" insert 8
+  if [[ $kinds != *" "* ]]; then break; fi
+  for side in $sides; do talk "$side" "drop index doc_${kinds##* }"; done
+  kinds=${kinds% *}
+done
 
 echo "$rows rows, $(nproc) cores, nodes in $topology process(es)"
 echo
