@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Generated searches and changes give PostgreSQL's rows with inverted indexes and without, before and after ANALYZE, also
@@ -58,6 +59,7 @@ final class InvertedIndexQueriesTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void whileRegionsSplit(@TempDir Path data) throws IOException {
         try (RestlessCluster cluster = new RestlessCluster(data, SEED)) {
             compare(cluster, SEED, ROWS / 4, QUERIES / 5);
