@@ -2,15 +2,18 @@ package io.quorate.sql.algebra;
 
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DeclaredDomains;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What SQL knows of a value's type beyond its `SqlType`, in which a domain is its base type and all anonymous
@@ -70,17 +73,31 @@ public record DeclaredType(long domain, List<OutputColumn> fields, Derivation co
         if (known == null) {
             return fields;
         }
-        TableDescriptor table = schema.table(type.oid());
+        if (type.sameTypeAs(SqlType.RECORD) && fields.size() == known.size()) {
+            return fields;
+        }
+        Relation relation = schema.relation(type.oid());
+        Map<String, RelationColumn> columns = new HashMap<>();
+        if (relation != null) {
+            relation.columns().forEach(column -> columns.put(column.name(), column));
+        }
         List<DeclaredDomains.Part> parts = DeclaredDomains.partsOf(type, 0, schema);
         List<OutputColumn> all = new ArrayList<>();
         for (RowTypes.Field field : known) {
-            ColumnDescriptor column = table == null ? null : table.column(field.name());
+            RelationColumn column = columns.get(field.name());
             long ofField = parts.isEmpty() ? 0 : parts.get(all.size()).declared();
             all.add(
                     OutputColumn.computed(field.name(), field.type())
                             .withDeclared(column == null ? ofDomain(ofField, schema) : of(column)));
         }
         return all;
+    }
+
+    /// Whether a value of this type, or a field at any depth, has an ICU collation.
+    public boolean hasLocale(SqlType type, Schema schema) {
+        return Collation.localeOf(collation.result()) != null
+                || fieldsOf(Objects.requireNonNullElse(type.element(), type), schema).stream()
+                        .anyMatch(field -> field.declared().hasLocale(field.type(), schema));
     }
 
     /// Of the result of UNION, CASE and the like: what all inputs agree on, with the collation that they derive.

@@ -154,6 +154,11 @@ public record RoutineDescriptor(
         return typeOid == RoutineTypes.TRIGGER.oid();
     }
 
+    /// Whether its parameters have the collation of the arguments. A standard body was bound when it was created.
+    public boolean takesCollationOfCall() {
+        return !(body instanceof Standard);
+    }
+
     public String language() {
         return switch (body) {
             case Source source -> source.language();

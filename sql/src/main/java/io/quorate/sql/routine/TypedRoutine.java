@@ -33,7 +33,8 @@ public final class TypedRoutine {
         this.descriptor = descriptor;
         signature = RoutineTypes.signature(descriptor, schema, searchPath);
         collation =
-                types.argumentTypes().stream().anyMatch(Collation::appliesTo)
+                descriptor.takesCollationOfCall()
+                                && types.argumentTypes().stream().anyMatch(Collation::appliesTo)
                         ? Objects.requireNonNullElse(types.collation(), Collation.DEFAULT)
                         : null;
         SqlType resultType = types.resultType();

@@ -89,7 +89,8 @@ final class FunctionTableBinder {
             if (fields != null) {
                 values.addAll(FieldAccess.all(row, fields));
                 columns.addAll(
-                        DeclaredType.PLAIN.fieldsOf(call.type(), binding.context().schema()));
+                        binding.declaredType(function.call())
+                                .fieldsOf(call.type(), binding.context().schema()));
                 continue;
             }
             String name =

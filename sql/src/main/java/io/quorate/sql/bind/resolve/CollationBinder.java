@@ -42,11 +42,11 @@ public final class CollationBinder {
     private static final String COMPARISON = "string comparison";
     private static final Set<String> ORDERINGS = Set.of("<", "<=", ">", ">=");
 
-    /// The functions behind the operators of order, when they are called by name, and `width_bucket`.
+    /// The functions behind the operators of order and ILIKE, when they are called by name, and `width_bucket`.
     private static final Pattern ORDER_FUNCTIONS =
             Pattern.compile(
                     "(text|name|bpchar|citext|array)_?(lt|le|gt|ge|larger|smaller)(text|name)?"
-                            + "|width_bucket");
+                            + "|(text|name|bpchar)icn?like|width_bucket");
 
     private final Binding binding;
     private final Derivations derivations;
@@ -64,7 +64,7 @@ public final class CollationBinder {
 
     /// Derives the collation of an expression that has just been bound, and returns what computes it.
     public static Expr finished(Expression written, Expr bound, Binding binding) {
-        if (!binding.hasCollations() && !comparesTableRows(bound)) {
+        if (!binding.hasCollations() && !usesNamedRows(written, bound)) {
             return bound;
         }
         CollationBinder binder = new CollationBinder(binding);
@@ -73,13 +73,18 @@ public final class CollationBinder {
     }
 
     /// Their collations are known from their type alone.
-    private static boolean comparesTableRows(Expr bound) {
+    private static boolean usesNamedRows(Expression written, Expr bound) {
         return switch (bound) {
             case Expr.Call call ->
                     call.callee().operator() != null && isRow(call.children().getFirst());
             case Expr.Extreme _, Expr.RowCompare _, Expr.QuantifiedArray _ ->
                     bound.children().stream().anyMatch(CollationBinder::isRow);
             case Expr.Subquery query -> query.left().stream().anyMatch(CollationBinder::isRow);
+            case Expr.Cast cast -> isRow(cast);
+            case Expr.And _, Expr.Or _ ->
+                    written instanceof Condition.Between
+                            && bound.children().stream()
+                                    .anyMatch(each -> usesNamedRows(written, each));
             default -> false;
         };
     }
@@ -97,6 +102,7 @@ public final class CollationBinder {
                     operator(bound, binary.left(), binary.right(), position);
             case Condition.Like like -> operator(bound, like.operand(), like.pattern(), position);
             case Condition.Between between -> between(between, bound);
+            case Expression.Cast cast -> cast(cast, bound);
             case Condition.QuantifiedArray any when bound instanceof Expr.QuantifiedArray array ->
                     quantified(any, array);
             case Condition.QuantifiedQuery any when bound instanceof Expr.Subquery query ->
@@ -108,6 +114,26 @@ public final class CollationBinder {
                     window(call, window);
             default -> bound;
         };
+    }
+
+    /// A cast to `record` keeps the collations of the fields.
+    private Expr cast(Expression.Cast written, Expr bound) {
+        if (bound.type().sameTypeAs(SqlType.RECORD)) {
+            declareFields(
+                    written,
+                    binding.declaredType(written.operand())
+                            .fieldsOf(uncast(bound).type(), binding.context().schema()),
+                    binding);
+        }
+        return bound;
+    }
+
+    /// Notes the fields of a `record` if any has a collation.
+    public static void declareFields(Node written, List<OutputColumn> fields, Binding binding) {
+        DeclaredType record = DeclaredType.ofRecord(fields);
+        if (record.hasCollations()) {
+            binding.declare(written, record);
+        }
     }
 
     // Operators.
@@ -156,9 +182,11 @@ public final class CollationBinder {
             Lowering lowering =
                     lowering(
                             operators.get(i),
-                            new Side(operands.get(i).type(), element(binary.left(), i, width)),
                             new Side(
-                                    operands.get(width + i).type(),
+                                    uncast(operands.get(i)).type(),
+                                    element(binary.left(), i, width)),
+                            new Side(
+                                    uncast(operands.get(width + i)).type(),
                                     element(binary.right(), i, width)),
                             binary.position());
             if (lowering != null) {
@@ -212,7 +240,7 @@ public final class CollationBinder {
                 lowering(
                         bound.comparisons().getFirst(),
                         written.left() instanceof Compound.Row row
-                                ? new Side(left.type(), element(row, 0, 1))
+                                ? new Side(uncast(left).type(), element(row, 0, 1))
                                 : side(left, written.left()),
                         side(column, written.query()),
                         written.position());

@@ -60,7 +60,7 @@ public final class Inlining {
             Expr bound =
                     expressions.bind(
                             binding,
-                            scopeOf(routine, call),
+                            scopeOf(routine, call, binding.context().schema()),
                             Place.WHERE,
                             withNamedParameters(expression));
             Coercer coercer = new Coercer(binding);
@@ -145,7 +145,7 @@ public final class Inlining {
     }
 
     /// A row of the arguments.
-    private static Scope scopeOf(RoutineDescriptor routine, Expr.Call call) {
+    private static Scope scopeOf(RoutineDescriptor routine, Expr.Call call, Schema schema) {
         List<Scope.Column> columns = new ArrayList<>();
         List<RoutineDescriptor.Parameter> inputs = routine.inputs();
         for (int i = 0; i < inputs.size(); i++) {
@@ -153,7 +153,9 @@ public final class Inlining {
             DeclaredType declared =
                     DeclaredType.of(
                             0,
-                            Collation.appliesTo(value.type()) ? call.callee().collation() : null);
+                            routine.takesCollationOfCall() && Collation.appliesTo(value.type())
+                                    ? call.callee().collation()
+                                    : DeclaredDomains.collationOf(inputs.get(i).typeOid(), schema));
             columns.add(new Scope.Column("$" + (i + 1), value, 0, 0, null, null, declared));
             if (!inputs.get(i).name().isEmpty()) {
                 columns.add(

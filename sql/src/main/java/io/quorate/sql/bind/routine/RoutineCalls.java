@@ -6,7 +6,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.ParentRows;
 import io.quorate.sql.bind.scope.Binding;
@@ -334,6 +336,8 @@ public final class RoutineCalls {
                     derives
                             ? DeclaredType.of(domain, signature.collation())
                             : DeclaredType.ofDomain(domain, schema));
+        } else if (routine.outputs().size() > 1) {
+            CollationBinder.declareFields(call, outputs(routine, signature), binding);
         }
         return new Found(
                 routine,
@@ -341,6 +345,24 @@ public final class RoutineCalls {
                         ? UserAggregate.resolved(routine, steps, signature, actual, binding)
                         : function(routine, signature),
                 arguments);
+    }
+
+    /// A polymorphic output has the collation of the call, and any other that of its type.
+    private List<OutputColumn> outputs(RoutineDescriptor routine, Signature signature) {
+        List<Parameter> parameters = routine.outputs();
+        List<OutputColumn> outputs = new ArrayList<>();
+        for (SqlType.Field field : signature.resultType().fields()) {
+            long declared = parameters.get(outputs.size()).typeOid();
+            Collation collation =
+                    RoutineTypes.of(declared, schema).isPolymorphic()
+                                    && Collation.appliesTo(field.type())
+                            ? signature.collation()
+                            : DeclaredDomains.collationOf(declared, schema);
+            outputs.add(
+                    OutputColumn.computed(field.name(), field.type())
+                            .withDeclared(DeclaredType.of(0, collation)));
+        }
+        return outputs;
     }
 
     /// What the arguments derive; null for the default, and if they conflict.

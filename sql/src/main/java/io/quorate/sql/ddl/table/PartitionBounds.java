@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
@@ -84,6 +85,11 @@ public final class PartitionBounds {
                     && localeOf(keys.getLast(), table, session) != null) {
                 throw DdlErrors.unsupported(
                         "partitioning by an array with an ICU collation", element.position());
+            }
+            if (strategy == Strategy.RANGE
+                    && DeclaredType.PLAIN.hasLocale(type, session.changes().known())) {
+                throw DdlErrors.unsupported(
+                        "partitioning by a row with an ICU collation", element.position());
             }
             if (strategy == Strategy.HASH && !PartitionHash.supports(type)) {
                 throw DdlErrors.unsupported(

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -31,7 +32,9 @@ public final class RowTypeUsers {
             TableDescriptor old = change.before();
             TableDescriptor now = change.after();
             if (old == null
-                    || (now != null && old.rowType().type().equals(now.rowType().type()))
+                    || (now != null
+                            && old.rowType().type().equals(now.rowType().type())
+                            && !changesOrder(old, now))
                     || !isUsed(old.oid(), after)) {
                 continue;
             }
@@ -52,12 +55,28 @@ public final class RowTypeUsers {
                 TypeAlterations.refuseStored(old.rowType(), session);
             }
         }
+        if (changesOrder(old, now)) {
+            TypeAlterations.refuseStored(old.rowType(), session);
+        }
         if (inside.contains(now.oid())) {
             throw new QuorateException(
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "composite type " + now.name() + " cannot be made a member of itself");
         }
         TypeAlterations.updateUsers(now.rowType(), session);
+    }
+
+    /// The constraints and partition bounds over stored rows rely on the collations of their fields.
+    private static boolean changesOrder(TableDescriptor old, TableDescriptor now) {
+        for (ColumnDescriptor column : now.visibleColumns()) {
+            int position = old.positionOf(column.id());
+            if (position >= 0
+                    && Collation.conflict(
+                            old.columns().get(position).collation(), column.collation())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isStoredAlike(SqlType old, SqlType now) {

@@ -10,6 +10,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.encoding.TypeText;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -192,12 +193,20 @@ final class ExprText {
 
     private String rowCompare(Expr.RowCompare compare) {
         int width = compare.operators().size();
+        List<Expr> operands = new ArrayList<>(compare.children());
+        for (int i = 0; i < width; i++) {
+            if (CollatedExprs.asKey(operands.get(i)) != null
+                    && operands.get(width + i) instanceof Expr.Constant(ByteSlice _, _)) {
+                operands.set(
+                        width + i, CollatedExprs.valueOf(operands.get(width + i), SqlType.TEXT));
+            }
+        }
         return "(ROW("
-                + joined(compare.children().subList(0, width), ", ")
+                + joined(operands.subList(0, width), ", ")
                 + ") "
                 + compare.operators().getFirst()
                 + " ROW("
-                + joined(compare.children().subList(width, 2 * width), ", ")
+                + joined(operands.subList(width, 2 * width), ", ")
                 + "))";
     }
 
