@@ -74,6 +74,16 @@ class ExternalProgramsTest {
 
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void djangoContribPostgres() throws Exception {
+        assumeInstalled("django");
+        AppDatabase database = AppDatabase.create(cluster, "library");
+        copy(PROGRAMS.resolve("django-postgres"));
+        manage(database, "makemigrations", "library");
+        assertThat(manage(database, "test", "--noinput")).contains("Ran 7 tests");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void nodePostgres() throws Exception {
         AppDatabase database = AppDatabase.create(cluster, "node_postgres");
         copy(PROGRAMS.resolve("node"));
