@@ -4,9 +4,14 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
+import io.quorate.sql.type.Types;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// Keeps built-in types out of the catalog until every node can read a descriptor that names them.
+/// Keeps built-in types, their constants and their trigger functions out of the catalog until every node can read a
+/// descriptor that has them.
 public final class TypeVersions {
     private static final int CLUSTER_VERSION = 3;
 
@@ -18,23 +23,42 @@ public final class TypeVersions {
                     SqlType.REGCONFIG.oid(),
                     SqlType.REGDICTIONARY.oid());
 
+    /// A constant in bound SQL, up to the oid of its type.
+    private static final Pattern CONSTANT = Pattern.compile("pg_bound\\.constant\\((\\d{1,9}),");
+
     private TypeVersions() {}
 
     public static void check(TableDescriptor table, int clusterVersion) {
         if (clusterVersion < CLUSTER_VERSION) {
-            table.columns().forEach(column -> check(column.type()));
+            for (ColumnDescriptor column : table.columns()) {
+                check(column.type());
+                checkConstants(column.defaultSql());
+            }
+            table.checks().forEach(check -> checkConstants(check.expressionSql()));
+            table.triggers().forEach(TypeVersions::check);
+            if (table.partitioning() != null) {
+                table.partitioning().allKeys().forEach(TypeVersions::checkConstants);
+            }
+            if (table.query() != null) {
+                checkConstants(table.query().definition().sql());
+            }
         }
     }
 
     public static void check(ViewDescriptor view, int clusterVersion) {
         if (clusterVersion < CLUSTER_VERSION) {
-            view.columns().forEach(column -> check(column.type()));
+            check(view.asTable(), clusterVersion);
+            checkConstants(view.query().sql());
         }
     }
 
     public static void check(TypeDescriptor type, int clusterVersion) {
         if (clusterVersion < CLUSTER_VERSION) {
             check(type.type());
+            if (type instanceof TypeDescriptor.DomainType domain) {
+                checkConstants(domain.defaultSql());
+                domain.checks().forEach(check -> checkConstants(check.expressionSql()));
+            }
         }
     }
 
@@ -48,6 +72,26 @@ public final class TypeVersions {
                 });
     }
 
+    /// Any other trigger needs a user's function, which has a check of its own.
+    private static void check(TriggerDescriptor trigger) {
+        BuiltInTrigger function = BuiltInTrigger.of(trigger);
+        if (function != null) {
+            throw clusterTooOld(function.sqlName());
+        }
+    }
+
+    private static void checkConstants(@Nullable String sql) {
+        if (sql == null) {
+            return;
+        }
+        for (Matcher constant = CONSTANT.matcher(sql); constant.find(); ) {
+            SqlType type = Types.builtIn(Integer.parseInt(constant.group(1)));
+            if (type != null) {
+                check(type);
+            }
+        }
+    }
+
     private static void check(SqlType type) {
         SqlType element = type.element();
         if (element != null) {
@@ -55,10 +99,14 @@ public final class TypeVersions {
         } else if (type.hasKnownFields()) {
             type.fields().forEach(field -> check(field.type()));
         } else if (LATER.contains(type.oid())) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "type " + type.name() + " needs cluster version " + CLUSTER_VERSION)
-                    .withHint("Upgrade all nodes first.");
+            throw clusterTooOld("type " + type.name());
         }
+    }
+
+    private static QuorateException clusterTooOld(String what) {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        what + " needs cluster version " + CLUSTER_VERSION)
+                .withHint("Upgrade all nodes first.");
     }
 }

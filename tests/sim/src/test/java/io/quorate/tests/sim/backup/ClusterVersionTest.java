@@ -19,6 +19,7 @@ final class ClusterVersionTest {
     private static final String NULLS = "NULLS NOT DISTINCT needs";
     private static final String DOMAINS = "a domain inside another type needs";
 
+    private static final String QUERIES = "type tsquery needs";
     private static final String COLLATIONS = "collations need";
     private static final String BASE =
             "CREATE SCHEMA s; CREATE TABLE s.t (k int); CREATE DOMAIN s.d AS int; ";
@@ -35,6 +36,12 @@ final class ClusterVersionTest {
                             "CREATE FUNCTION s.f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN END'"
                                     + "; CREATE TRIGGER g AFTER INSERT ON s.t EXECUTE FUNCTION s.f()"),
                     new Case("extension \"hstore\" needs", "CREATE EXTENSION hstore SCHEMA s"),
+                    new Case(
+                            "tsvector_update_trigger needs",
+                            "CREATE TRIGGER g BEFORE INSERT ON s.t FOR EACH ROW EXECUTE FUNCTION tsvector_update_trigger()"),
+                    new Case(
+                            "type regconfig needs",
+                            "CREATE VIEW s.v AS SELECT length(to_tsvector('simple', 'a'))"),
                     new Case(COLLATIONS, "CREATE COLLATION s.c FROM \"C\""),
                     new Case(COLLATIONS, "ALTER TABLE s.t ADD v text COLLATE \"de-x-icu\""),
                     new Case(
@@ -54,6 +61,18 @@ final class ClusterVersionTest {
     private static final List<Case> OTHER_WAYS =
             List.of(
                     new Case(ROUTINES, "CREATE OR REPLACE FUNCTION s.f() RETURNS int RETURN 1"),
+                    new Case(
+                            "tsvector_update_trigger needs",
+                            "CREATE VIEW s.v AS SELECT 1; CREATE TRIGGER g BEFORE INSERT ON s.v EXECUTE FUNCTION tsvector_update_trigger()"),
+                    new Case(QUERIES, "ALTER TABLE s.t ADD CHECK (k::text @@ '1'::tsquery)"),
+                    new Case(QUERIES, "ALTER TABLE s.t ALTER k SET DEFAULT numnode('a')"),
+                    new Case(QUERIES, "ALTER DOMAIN s.d ADD CHECK (VALUE > numnode('a'))"),
+                    new Case(
+                            QUERIES,
+                            "CREATE MATERIALIZED VIEW s.v AS SELECT cardinality('{a}'::tsquery[])"),
+                    new Case(
+                            QUERIES,
+                            "CREATE TABLE s.p (k int) PARTITION BY LIST ((k + numnode('a')))"),
                     new Case("extension \"pg_trgm\" needs", "CREATE EXTENSION pg_trgm"),
                     new Case("extension \"unaccent\" needs", "CREATE EXTENSION unaccent"),
                     new Case(ROUTINES, "CREATE FUNCTION pg_temp.f() RETURNS int RETURN 1"),

@@ -32,6 +32,14 @@ final class VersionThreeObjects {
             CREATE COLLATION numbers (provider = icu, locale = 'en-u-kn')
             CREATE TABLE code (name text COLLATE numbers UNIQUE)
             INSERT INTO code VALUES ('a10'), ('a9')
+            CREATE EXTENSION hstore
+            CREATE EXTENSION unaccent
+            CREATE TEXT SEARCH CONFIGURATION prose (COPY = french)
+            ALTER TEXT SEARCH CONFIGURATION prose ALTER MAPPING FOR word WITH unaccent, simple
+            CREATE TABLE post (body text, language regconfig DEFAULT 'prose', words tsvector, facts hstore)
+            CREATE INDEX ON post USING gin (words, facts)
+            CREATE TRIGGER words BEFORE INSERT ON post FOR EACH ROW EXECUTE FUNCTION tsvector_update_trigger_column(words, language, body)
+            INSERT INTO post (body, facts) VALUES ('Les hôtels', 'a=>1')
             CREATE ROLE owner
             CREATE ROLE auditor BYPASSRLS
             CREATE POLICY low ON note USING (twice(id) < 4)
@@ -71,6 +79,11 @@ final class VersionThreeObjects {
                 .containsExactly("a10");
         assertThatThrownBy(() -> cluster.sql("INSERT INTO slot VALUES (int4range(4, 6))"))
                 .hasMessageContaining("slot_during_excl");
+        assertThat(
+                        cluster.sql(
+                                "INSERT INTO post (body, facts) VALUES ('Hôtels', 'a=>2'); ADMIN CHECK TABLE post"
+                                        + "; SELECT facts -> 'a' FROM post WHERE words @@ to_tsquery(language, 'hôtels') ORDER BY 1"))
+                .containsExactly("1", "2");
         assertThatThrownBy(() -> cluster.sql("INSERT INTO note VALUES (4, -2)"))
                 .hasMessageContaining("positive_check");
     }
