@@ -5,6 +5,7 @@ import static io.quorate.sql.catalog.TextSearchDescriptor.NOUN;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -13,22 +14,29 @@ import io.quorate.sql.catalog.TextSearchDescriptor.Mapping;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.AlterSearchMapping;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateSearchConfiguration;
 import io.quorate.sql.parse.ast.ObjectStatement.MappingChange;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.textsearch.Dictionary;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import io.quorate.sql.textsearch.token.TokenType;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TextSearchTypes;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE and ALTER TEXT SEARCH CONFIGURATION, and the lookups for DROP and COMMENT.
@@ -85,6 +93,7 @@ public record ConfigurationChanges(DdlSession session) {
         }
         if (!stored(mappings).equals(configuration.mappings())) {
             refuseIndexed(configuration);
+            warnOfIndirectUse(configuration);
             session.changes().put(configuration.withMappings(stored(mappings)));
         }
     }
@@ -172,6 +181,41 @@ public record ConfigurationChanges(DdlSession session) {
                         .withHint("Drop the index first, and create it again afterwards.");
             }
         }
+    }
+
+    /// The catalog does not show which configuration a user's function or a `regconfig` column supplies.
+    private void warnOfIndirectUse(TextSearchDescriptor configuration) {
+        for (TableDescriptor table : schema().tables()) {
+            if (table.columns().stream().anyMatch(column -> mayUseAny(column, table))) {
+                session.warn(
+                        "01000",
+                        "an index of %s may use %s; if it does, run REINDEX"
+                                .formatted(session.described(table), described(configuration)));
+            }
+        }
+    }
+
+    private boolean mayUseAny(ColumnDescriptor indexed, TableDescriptor table) {
+        String sql = indexed.defaultSql();
+        if (sql == null
+                || !indexed.isHidden()
+                || !indexed.type().sameTypeAs(TextSearchTypes.TSVECTOR)) {
+            return false;
+        }
+        Set<String> read = new HashSet<>();
+        Trees.walk(
+                Parser.parseExpression(sql),
+                node -> {
+                    if (node instanceof Expression.ColumnReference column) {
+                        read.add(column.last());
+                    }
+                });
+        return table.columns().stream()
+                        .anyMatch(column ->
+                                read.contains(column.name())
+                                        && column.type().sameTypeAs(SqlType.REGCONFIG))
+                || Dependencies.of(sql, schema()).stream()
+                        .anyMatch(target -> schema().routine(target.oid()) != null);
     }
 
     private Map<TokenType, List<Long>> mappingsOf(long configuration) {

@@ -6,6 +6,8 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.function.collation.CollationFunction;
+import io.quorate.sql.textsearch.BuiltIns;
+import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -260,7 +262,12 @@ final class ExprText {
         if (value == null) {
             return "NULL::" + type.format();
         }
-        String text = TypeText.encode(type, value, SessionFormat.DEFAULT);
+        Configuration builtIn =
+                type.sameTypeAs(SqlType.REGCONFIG) ? BuiltIns.configuration((Long) value) : null;
+        String text =
+                builtIn == null
+                        ? TypeText.encode(type, value, SessionFormat.DEFAULT)
+                        : builtIn.name();
         TypeKind kind = type.kind();
         if (kind == TypeKind.BOOL) {
             return text.equals("t") ? "true" : "false";
