@@ -42,7 +42,7 @@ public final class Deparser {
     private final List<String> searchPath;
     private final SessionFormat format;
     private final Resolution resolution;
-    private final CitextNames citext;
+    private final ExtensionNames extensionNames;
     private @Nullable QueryDeparser queries;
     private @Nullable TableDescriptor ownTable;
 
@@ -54,7 +54,7 @@ public final class Deparser {
         this.searchPath = searchPath;
         this.format = format;
         this.resolution = resolution;
-        citext = new CitextNames(schema, searchPath, resolution);
+        extensionNames = new ExtensionNames(schema, searchPath, resolution);
     }
 
     /// @param table that the expression belongs to; null for one of a domain
@@ -162,7 +162,7 @@ public final class Deparser {
     }
 
     Node visit(Node node) {
-        return citext.qualified(node, rewritten(node));
+        return extensionNames.qualified(node, rewritten(node));
     }
 
     private Node rewritten(Node node) {

@@ -42,6 +42,9 @@ public final class Dependencies {
     private final Schema schema;
     private final Set<Target> targets = new LinkedHashSet<>();
 
+    /// The call inside the last [BoundSql.RoutineCall]. It may have the name of an extension's function.
+    private Expression.@Nullable FunctionCall routineCall;
+
     /// @param oid of a relation, sequence, index, type, routine or schema
     /// @param column the number of a column or attribute; 0 for the object itself
     public record Target(long oid, int column) {}
@@ -161,21 +164,22 @@ public final class Dependencies {
                     && value.decode(schema).value() instanceof Long oid) {
                 add(oid);
             }
+            if (value.typeOid() == SqlType.REGDICTIONARY.oid()
+                    && value.decode(schema).value() instanceof Long oid) {
+                AvailableExtension owner = AvailableExtension.owning(oid.intValue());
+                add(owner == null ? null : schema.database().extension(owner.sqlName()));
+            }
         } else if (form instanceof BoundSql.CompositeRow row) {
             add(row.typeOid());
         } else if (form instanceof BoundSql.RoutineCall call) {
             add(call.oid());
+            routineCall = call.call();
         } else if (node instanceof Expression.FunctionCall call) {
-            DatabaseDescriptor.Extension extension =
-                    AvailableExtension.providing(call.name().parts(), schema);
-            if (extension != null) {
-                add(extension.oid());
+            if (call != routineCall) {
+                add(AvailableExtension.providing(call.name().parts(), schema));
             }
         } else if (node instanceof OperatorName name) {
-            DatabaseDescriptor.Extension extension = BoundSql.extensionOf(name, schema);
-            if (extension != null) {
-                add(extension.oid());
-            }
+            add(BoundSql.extensionOf(name, schema));
         } else if (node instanceof TypeName type && BoundSql.id(type.name()) >= 0) {
             add(BoundSql.id(type.name()));
         } else if (CollationNames.oidOf(node) >= 0) {
@@ -186,6 +190,12 @@ public final class Dependencies {
                 add(id.typeOid());
                 targets.add(new Target(id.typeOid(), id.number()));
             }
+        }
+    }
+
+    private void add(DatabaseDescriptor.@Nullable Extension extension) {
+        if (extension != null) {
+            add(extension.oid());
         }
     }
 

@@ -21,10 +21,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Binds what domains ask of their values.
 public final class Domains {
+    private static final Set<String> ROW_FILLERS =
+            Set.of("populate_record", "json_populate_record", "jsonb_populate_record");
+
     private final Binding binding;
 
     /// Bound once for all rows of a statement.
@@ -33,6 +37,11 @@ public final class Domains {
 
     public Domains(Binding binding) {
         this.binding = binding;
+    }
+
+    /// Whether it calls a function that reads the fields of a row from text, without regard to their domains.
+    static boolean fillsRow(Expr value) {
+        return value instanceof Expr.Call call && ROW_FILLERS.contains(call.callee().name());
     }
 
     /// A value for a column, which may be of a domain or have parts that are.

@@ -114,7 +114,8 @@ public final class ExpressionBinder {
                     case Compound compound -> compounds.bind(compound);
                 };
         binding.record(found -> found.bound(expression, bound));
-        return CollationBinder.finished(expression, bound, binding);
+        Expr finished = CollationBinder.finished(expression, bound, binding);
+        return Domains.fillsRow(bound) ? new Domains(binding).checked(finished, 0) : finished;
     }
 
     List<Expr> bindAll(List<Expression> expressions) {

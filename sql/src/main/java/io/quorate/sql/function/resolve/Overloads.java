@@ -95,7 +95,7 @@ public final class Overloads {
     }
 
     /// Of two that take the same arguments, the one in the earlier schema hides the other; in one schema, the one that is
-    /// not variadic.
+    /// not variadic, and then a user's hides an extension's.
     private static void add(Candidate<Entry> added, List<Candidate<Entry>> candidates) {
         for (int i = 0; i < candidates.size(); i++) {
             Candidate<Entry> other = candidates.get(i);
@@ -107,7 +107,7 @@ public final class Overloads {
                     order != 0
                             ? order
                             : Boolean.compare(added.variadicExpanded(), other.variadicExpanded());
-            if (order < 0) {
+            if (order < 0 || (order == 0 && other.routine().overload() == null)) {
                 candidates.set(i, added);
             } else if (order == 0) {
                 Entry tied = new Entry(added.routine().overload(), added.routine().rank(), true);

@@ -2,6 +2,7 @@ package io.quorate.sql.stored;
 
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.parse.ast.Condition;
@@ -11,15 +12,18 @@ import io.quorate.sql.parse.ast.Expression.FunctionCall;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// Qualifies the operators and functions of `citext` for a reader whose search path lacks their schema, as that of `pg_dump`
-/// does. PostgreSQL would otherwise take those of `text`, which compare with case.
-final class CitextNames {
-    /// The oids of its functions, operators and aggregates follow that of its array type, up to this one.
+/// Qualifies calls whose extension bound SQL does not name, for a reader whose search path lacks its schema, as that of
+/// `pg_dump` does: the operators and functions of `citext`, and the equality of `hstore` in IN. PostgreSQL would otherwise
+/// compare `citext` as `text`, with case, and find no operator for `hstore`.
+final class ExtensionNames {
+    /// The oids of the functions, operators and aggregates of `citext` follow that of its array type, up to this one.
     private static final int LAST_OID = 13_799;
 
     private static final Set<String> RANGE_OPERATORS = Set.of("<", "<=", ">", ">=");
@@ -29,7 +33,7 @@ final class CitextNames {
     private final List<String> searchPath;
     private final Resolution resolution;
 
-    CitextNames(Schema schema, List<String> searchPath, Resolution resolution) {
+    ExtensionNames(Schema schema, List<String> searchPath, Resolution resolution) {
         this.schema = schema;
         this.searchPath = searchPath;
         this.resolution = resolution;
@@ -37,11 +41,11 @@ final class CitextNames {
 
     /// @param shown what the deparser has made of `stored`
     Node qualified(Node stored, Node shown) {
-        TypeDescriptor citext = callsCitext(stored) ? schema.type(SqlType.CITEXT.oid()) : null;
-        if (citext == null || searchPath.contains(citext.schema())) {
+        TypeDescriptor type = extensionType(stored);
+        if (type == null || searchPath.contains(type.schema())) {
             return shown;
         }
-        List<String> namespace = List.of(citext.schema());
+        List<String> namespace = List.of(type.schema());
         return switch (shown) {
             case BinaryOperator binary ->
                     new BinaryOperator(
@@ -56,11 +60,53 @@ final class CitextNames {
                             any.quantifier(),
                             any.array(),
                             0);
+            case Condition.QuantifiedQuery any ->
+                    new Condition.QuantifiedQuery(
+                            any.left(),
+                            new OperatorName(namespace, any.operator().symbol(), 0),
+                            any.quantifier(),
+                            any.query(),
+                            0);
+            case Condition.InQuery in -> {
+                Expression any =
+                        new Condition.QuantifiedQuery(
+                                in.operand(),
+                                new OperatorName(namespace, "=", 0),
+                                Condition.Quantifier.ANY,
+                                in.query(),
+                                0);
+                yield in.negated() ? new Condition.Not(any, 0) : any;
+            }
             case FunctionCall call ->
                     BoundSqlWriter.renamed(
-                            call,
-                            new QualifiedName(List.of(citext.schema(), call.name().last()), 0));
+                            call, new QualifiedName(List.of(type.schema(), call.name().last()), 0));
             default -> shown;
+        };
+    }
+
+    private @Nullable TypeDescriptor extensionType(Node stored) {
+        Callee comparison = comparisonOf(stored);
+        if (comparison == null ? callsCitext(stored) : isCitext(comparison)) {
+            return schema.type(SqlType.CITEXT.oid());
+        }
+        return comparison != null
+                        && AvailableExtension.owning(comparison.oid()) == AvailableExtension.HSTORE
+                ? schema.type(ExtensionTypes.HSTORE.oid())
+                : null;
+    }
+
+    /// The one operator of IN, ANY or ALL; null for any other node.
+    private @Nullable Callee comparisonOf(Node stored) {
+        Expr value = resolution.values.get(stored);
+        if (stored instanceof Condition.InQuery && value instanceof Expr.Not not) {
+            value = not.operand();
+        }
+        return switch (value) {
+            case Expr.InList list -> list.equality();
+            case Expr.QuantifiedArray any -> any.operator();
+            case Expr.Subquery query when query.comparisons().size() == 1 ->
+                    query.comparisons().getFirst();
+            case null, default -> null;
         };
     }
 
@@ -72,8 +118,6 @@ final class CitextNames {
         }
         return switch (resolution.values.get(stored)) {
             case Expr.Call call -> isCitext(call.callee()) && BoundSql.read(stored) == null;
-            case Expr.InList list -> isCitext(list.equality());
-            case Expr.QuantifiedArray any -> isCitext(any.operator());
             // The halves of BETWEEN were not bound as such.
             case null, default ->
                     stored instanceof BinaryOperator binary
