@@ -41,16 +41,16 @@ final class PostingBlocks implements AutoCloseable {
     /// A block is the length of the keys' common start, and the references after the first.
     private static final class Open {
         final IndexEntry first;
+        final int firstBytes;
         @Nullable ByteWriter block;
 
         Open(IndexEntry first) {
             this.first = first;
+            firstBytes = OPEN_BYTES + first.key().length();
         }
 
         long bytes() {
-            return (long) OPEN_BYTES
-                    + first.key().length()
-                    + (block == null ? 0 : block.backingArray().length);
+            return (long) firstBytes + (block == null ? 0 : block.backingArray().length);
         }
     }
 
