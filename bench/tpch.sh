@@ -2,7 +2,7 @@
 # The 22 queries of TPC-H: Quorate with three nodes and PostgreSQL with two synchronous standbys, in turn, in
 # one run. Compares the answers, and how far the planners' row counts are from the real ones.
 #
-#   bench/tpch.sh                    scale 0.1, 3 rounds: about 15 minutes
+#   bench/tpch.sh                    scale 0.1, 3 rounds: about 5 minutes
 #   SCALE=1 ROUNDS=1 QUERIES="01 06" bench/tpch.sh
 #
 # Needs Debian's postgresql-15, python3, and Maven for the build. Prints a Markdown table.
@@ -11,7 +11,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 scale=${SCALE:-0.1}                   # 1 has 6 million lineitems
 rounds=${ROUNDS:-3}
-timeout=${TIMEOUT_SECONDS:-60}        # of a query
+timeout=${TIMEOUT_SECONDS:-10}        # of a query
+warm_up=${WARM_UP_SECONDS:-60}        # of all queries in turn, for Quorate's JIT
 queries=${QUERIES:-$(seq -w 1 22)}
 tables="region nation part supplier partsupp customer orders lineitem"
 . bench/servers.sh
@@ -35,6 +36,12 @@ for side in Quorate PostgreSQL; do
   loaded=$(date +%s%N)
   ask "$port" quorate analyze
   echo "$side: loaded in $(((loaded - start) / 1000000)) ms, analysed in $((($(date +%s%N) - loaded) / 1000000)) ms"
+done
+
+end=$((SECONDS + warm_up))
+while ((SECONDS < end)); do
+  for query in $queries; do cat "bench/tpch/queries/$query.sql"; done |
+    psql -qX -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$q_port" -U quorate quorate >/dev/null
 done
 
 echo
