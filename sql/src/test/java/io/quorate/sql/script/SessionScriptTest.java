@@ -137,6 +137,7 @@ final class SessionScriptTest {
         try (Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
             for (String block : expected.strip().split("\n\n+")) {
                 if (block.startsWith("#")) {
+                    assertThat(block).as("a blank line follows a remark").doesNotContain("\n----");
                     regenerated.add(block);
                     actual.append(block).append("\n\n");
                     continue;
