@@ -16,7 +16,13 @@ public final class NamedStatements {
 
     /// @param text what was sent
     /// @param micros when; microseconds since 2000-01-01 UTC
-    private record Named(StatementHandle handle, String text, long micros, boolean fromSql) {}
+    /// @param domains see [#domainsOf]
+    private record Named(
+            StatementHandle handle,
+            String text,
+            long micros,
+            boolean fromSql,
+            List<Long> domains) {}
 
     public NamedStatements(SessionMemory memory) {
         this.memory = memory;
@@ -33,8 +39,25 @@ public final class NamedStatements {
 
     public void add(
             String name, StatementHandle handle, String text, long micros, boolean fromSql) {
-        memory.keepNamed(handle, (long) name.length() + text.length(), fromSql);
-        all.put(name, new Named(handle, text, micros, fromSql));
+        add(name, new Named(handle, text, micros, fromSql, List.of()));
+    }
+
+    /// For PREPARE.
+    public void add(
+            String name, StatementHandle handle, String text, long micros, List<Long> domains) {
+        add(name, new Named(handle, text, micros, true, domains));
+    }
+
+    private void add(String name, Named named) {
+        memory.keepNamed(
+                named.handle(), (long) name.length() + named.text().length(), named.fromSql());
+        all.put(name, named);
+    }
+
+    /// For each parameter type that PREPARE named: the oid of a domain or of an array of one, or 0.
+    public List<Long> domainsOf(String name) {
+        Named named = all.get(name);
+        return named == null ? List.of() : named.domains();
     }
 
     public @Nullable StatementHandle find(String name) {

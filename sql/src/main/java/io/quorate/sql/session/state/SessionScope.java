@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -25,6 +26,7 @@ import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -144,9 +146,21 @@ public final class SessionScope {
                 throw new QuorateException(
                         ErrorCode.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
             }
+            requireUncollatedParameter(oid);
             types.add(type == null || type.oid() == SqlType.UNKNOWN.oid() ? null : type);
         }
         return types;
+    }
+
+    /// A parameter has its domain's base type, so it would compare in the wrong order.
+    public void requireUncollatedParameter(long typeOid) {
+        if (typeOid != 0
+                && Collation.localeOf(DeclaredDomains.collationOf(typeOid, schema())) != null) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "a parameter cannot have a domain with an ICU collation as its type")
+                    .withHint("Declare it with the base type, and cast it to the domain.");
+        }
     }
 
     public void notice(Notice notice) {

@@ -2,9 +2,15 @@ package io.quorate.sql.session.utility;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.DeclaredDomains;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.prepared.NamedStatements;
 import io.quorate.sql.session.prepared.StatementHandle;
@@ -45,13 +51,21 @@ final class PrepareStatements {
             Function<String, StatementHandle> preparing) {
         String name = prepare.name().text();
         named.requireFree(name);
+        List<Long> domains = prepare.parameterTypes().stream().map(this::domainOf).toList();
+        domains.forEach(session::requireUncollatedParameter);
         named.add(
                 name,
                 preparing.apply(name),
                 text,
                 session.transactions().clock().nowMicros(),
-                true);
+                domains);
         return "PREPARE";
+    }
+
+    private long domainOf(TypeName written) {
+        BindContext context =
+                new BindContext(session.schema(), session.searchPath(), session.format());
+        return DeclaredDomains.oidOf(TypeBinder.made(written, context), written.isArray());
     }
 
     String deallocate(UtilityStatement.Deallocate deallocate) {
@@ -87,18 +101,28 @@ final class PrepareStatements {
                                     + ".");
         }
         @Nullable Object[] values = new Object[arguments.size()];
+        List<Long> domains = named.domainsOf(execute.name().text());
         for (int i = 0; i < values.length; i++) {
-            values[i] = evaluate(arguments.get(i), handle.parameters().get(i), context);
+            long domain = i < domains.size() ? domains.get(i) : 0;
+            values[i] = evaluate(arguments.get(i), handle.parameters().get(i), domain, context);
         }
         return values;
     }
 
-    private @Nullable Object evaluate(Expression argument, SqlType type, StatementContext parent) {
+    private static TypeName nameOf(SqlType type, long declared, Schema schema) {
+        DomainType ofElements = DeclaredDomains.ofElements(declared, schema);
+        DomainType domain = ofElements == null ? schema.domain(declared) : ofElements;
+        return domain == null
+                ? Deparser.typeName(type, schema, List.of())
+                : Deparser.userType(domain.oid(), ofElements != null, schema, List.of());
+    }
+
+    private @Nullable Object evaluate(
+            Expression argument, SqlType type, long domain, StatementContext parent) {
         RowStatement query =
                 RowStatement.of(schema ->
                         planner.plan(
-                                Statements.valueOf(
-                                        argument, Deparser.typeName(type, schema, List.of())),
+                                Statements.valueOf(argument, nameOf(type, domain, schema)),
                                 schema,
                                 List.of()));
         StatementContext context = runner.admitChild(parent, query, false);
