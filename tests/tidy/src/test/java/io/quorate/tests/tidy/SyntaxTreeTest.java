@@ -40,7 +40,6 @@ class SyntaxTreeTest {
                             "every table is logged, and a notice says so"),
                     entry("AlterAction.Unsupported", REFUSED),
                     entry("Condition.IsDocument", REFUSED),
-                    entry("Constraint.Exclude", REFUSED),
                     entry("Expression.CurrentOf", REFUSED),
                     entry(
                             "ObjectStatement.DomainAction.DropConstraint#cascade",
@@ -52,9 +51,6 @@ class SyntaxTreeTest {
                             "TableExpression.FunctionTable#lateral",
                             "a function in FROM is always lateral"),
                     entry("TableExpression.TableSample", REFUSED),
-                    entry(
-                            "TableStatement.IndexElement#operatorClassOptions",
-                            "no option of a B-tree operator class changes a result"),
                     entry("TransactionStatement.TwoPhase", REFUSED),
                     entry("UtilityStatement.CopyEnd.File", REFUSED),
                     entry("UtilityStatement.CopyEnd.Program", REFUSED),
