@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.sim.SimRandom;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
@@ -16,6 +17,7 @@ import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.TxnWorld;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,9 +42,16 @@ class ProgramTest {
                 rows.put(key(i), "old" + i);
             }
             cluster.put(1, rows);
+            // A read gives up when it has lost five answers in a row.
+            Map<RegionRequest, Integer> lost = new HashMap<>();
             cluster.start(
                     2,
-                    env -> _ -> env.random().nextInt(20) == 0 ? Fate.ANSWER_LOST : Fate.ANSWERED,
+                    env ->
+                            request ->
+                                    env.random().nextInt(20) == 0
+                                                    && lost.merge(request, 1, Integer::sum) < 5
+                                            ? Fate.ANSWER_LOST
+                                            : Fate.ANSWERED,
                     TxnFaults.NONE);
             cluster.on(2, () -> compare(cluster, cluster.world().random("test")));
         }
