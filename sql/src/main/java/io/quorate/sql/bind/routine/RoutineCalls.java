@@ -316,8 +316,11 @@ public final class RoutineCalls {
                                         CastContext.ASSIGNMENT,
                                         call.position()),
                                 domain);
-            } else if (value instanceof Expr.Constant || value instanceof Expr.Row) {
-                // A row that is made for this call.
+            } else if (value instanceof Expr.Constant
+                    || value instanceof Expr.Row
+                    || (value instanceof Expr.Parameter
+                            && binding.parameters().variables() == null)) {
+                // A row that is made for this call, or read from a literal or from the client.
                 value = expressions.checked(value, 0);
             }
             types.add(type.sameTypeAs(SqlType.RECORD) ? value.type() : type);
