@@ -166,7 +166,8 @@ public final class PostingScan implements AutoCloseable {
                                 + (list instanceof TermPostings term ? term.prefixBytes() : 0);
             }
         }
-        pageRowsMax = Math.clamp(PAGES_BYTES_MAX / rowBytes, PAGE_ROWS_MIN, PAGE_ROWS_MAX);
+        long bytes = Math.min(PAGES_BYTES_MAX, workspace.quotaBytes() / 4);
+        pageRowsMax = Math.clamp(bytes / rowBytes, PAGE_ROWS_MIN, PAGE_ROWS_MAX);
     }
 
     private void loadRanges() {
