@@ -205,7 +205,7 @@ CREATE TABLE directory (name surname UNIQUE, code text COLLATE sales.numbers, ta
 CREATE TABLE directory_low PARTITION OF directory FOR VALUES FROM (MINVALUE) TO ('M');
 CREATE TABLE directory_high PARTITION OF directory FOR VALUES FROM ('M') TO (MAXVALUE);
 CREATE INDEX ON directory (other COLLATE sales.numbers DESC, code COLLATE "C");
-CREATE VIEW last_entry AS SELECT max(name) AS name, max(other COLLATE sales.numbers) AS other FROM directory;
+CREATE VIEW last_entry AS SELECT max(name::text) AS name, max(other COLLATE sales.numbers) AS other FROM directory;
 INSERT INTO directory VALUES ('Ärmel', 'a10', 'x', 'b10'), ('becker', 'a9', 'y', 'b9'), ('Zander', 'a1', 'z', 'b1');
 
 CREATE EXTENSION btree_gist;

@@ -122,6 +122,7 @@ final class ExpressionPrinter {
     static boolean isOperator(Expression expression) {
         return expression instanceof Expression.BinaryOperator
                 || expression instanceof Expression.UnaryOperator
+                || expression instanceof Expression.Collate
                 || (expression instanceof Condition
                         && !(expression instanceof Condition.Exists
                                 || expression instanceof Condition.InQuery));
