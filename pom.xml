@@ -62,6 +62,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <icu4j.version>79.1</icu4j.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <stringprep.version>2.4</stringprep.version>
     <!-- Indexes store its stems. Lucene 10 has later stemmers than PostgreSQL 15. -->
     <lucene.version>9.12.3</lucene.version>
@@ -147,6 +148,16 @@
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>
+        <!-- Requests go through the JDK's HTTP client. -->
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu4j.version}</version></dependency>
       <dependency><groupId>com.ongres.stringprep</groupId><artifactId>saslprep</artifactId><version>${stringprep.version}</version></dependency>
       <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId><version>${stringprep.version}</version></dependency>

@@ -12,6 +12,7 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.api.BackupService;
 import io.quorate.sql.api.BackupWire;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.ClientLimits;
@@ -308,6 +309,16 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     public boolean isClosedForRestore() {
         Catalog catalog = schemas.leases().current();
         return catalog != null && Backups.isClosed(catalog);
+    }
+
+    /// For backups that this node takes itself. It checks no privileges.
+    public BackupService backupService() {
+        return backups;
+    }
+
+    /// Whether the backup with this id was taken from this cluster. That is known for a week after its hold ended.
+    public boolean knowsBackup(long backup) {
+        return backups.knows(backup);
     }
 
     /// Knows which rows belong to no table any more. Once per engine.

@@ -1,44 +1,35 @@
 package io.quorate.server.backup;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.env.MachineDisk;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.server.backup.storage.BackupStorage;
+import io.quorate.server.backup.storage.Folder;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A directory of backups, each in a numbered folder. A folder is written under a name that ends in `.partial`, and
-/// renamed once all of it is durable. An incremental backup follows the one with the next lower number.
+/// The backups in one location, each in a numbered folder. An incremental backup names its parent, an earlier one, by id.
+///
+/// Backups may run at once where the storage has no locks. One that finishes *overtakes* the unfinished ones whose
+/// number is not higher, and deletes their files. Each backup writes its manifest and only then lists the folders. So
+/// if another saw it as unfinished, it sees that other one as finished, and reports a failure.
 final class BackupDirectory {
-    private static final Pattern FOLDER =
-            Pattern.compile("(\\d{6,9})-(full|incremental)(\\.partial)?");
-    private static final String PARTIAL = ".partial";
+    private final BackupLocation location;
+    private final BackupStorage storage;
 
-    private final Path root;
-
-    BackupDirectory(Path root) {
-        this.root = root;
+    BackupDirectory(BackupLocation location) {
+        this.location = location;
+        storage = location.storage();
     }
-
-    private record Folder(Path path, int number, boolean isPartial) {}
 
     /// The backups that a restore reads, from a full one on, and the timestamp that it restores.
     record Chain(List<StoredBackup> backups, Timestamp at) {
@@ -46,8 +37,16 @@ final class BackupDirectory {
             return backups.getLast().manifest();
         }
 
+        /// Throws DATA_CORRUPTED unless all files are there and have their sizes.
+        void requireFiles() throws IOException {
+            for (StoredBackup backup : backups) {
+                backup.requireFiles();
+            }
+        }
+
         /// Reads every byte, and throws DATA_CORRUPTED unless all are as they were written.
         void verify(JobContext context, Workers workers) throws IOException {
+            requireFiles();
             List<Map.Entry<DataFile, List<Manifest.Block>>> files = new ArrayList<>();
             for (StoredBackup backup : backups) {
                 backup.manifest()
@@ -69,92 +68,63 @@ final class BackupDirectory {
         }
     }
 
-    /// Keeps other backup commands out, and deletes what interrupted ones left.
-    Closeable lock() throws IOException {
-        Closeable lock = new MachineDisk(root).lock("LOCK");
-        try {
-            for (Folder folder : folders()) {
-                if (folder.isPartial) {
-                    delete(folder.path);
-                }
-            }
-        } catch (IOException failure) {
-            lock.close();
-            throw failure;
-        }
-        return lock;
+    /// Begins the folder of a new backup.
+    BackupFiles create(boolean isFull, long id) throws IOException {
+        return new BackupFiles(storage, storage.create(isFull, id), location.keys().newCipher());
     }
 
-    /// Only its owner may read the folder: it holds all data and the password verifiers.
-    Path createPartial(boolean isFull) throws IOException {
-        List<Folder> folders = folders();
-        int number = folders.isEmpty() ? 1 : folders.getLast().number + 1;
-        Path path =
-                root.resolve(
-                        String.format(
-                                        Locale.ROOT,
-                                        "%06d-%s",
-                                        number,
-                                        isFull ? "full" : "incremental")
-                                + PARTIAL);
-        return root.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? Files.createDirectory(
-                        path,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")))
-                : Files.createDirectory(path);
-    }
-
-    /// Returns the finished folder.
-    Path finish(Path partial, Manifest manifest) throws IOException {
-        try (FileChannel file =
-                FileChannel.open(
-                        partial.resolve(StoredBackup.MANIFEST),
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.WRITE)) {
-            DataFile.writeAll(file, manifest.encode().asByteBuffer());
-            file.force(true);
-        }
-        MachineDisk disk = new MachineDisk(root);
-        String name = String.valueOf(partial.getFileName());
-        String finished = name.substring(0, name.length() - PARTIAL.length());
-        disk.syncDirectory(name);
-        disk.rename(name, finished);
-        disk.syncDirectory("");
-        return root.resolve(finished);
-    }
-
-    static void delete(Path folder) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
-            for (Path file : files) {
-                Files.delete(file);
+    /// Throws if another backup may have deleted files of this one.
+    void requireNotOvertaken(Folder own) throws IOException {
+        for (Folder other : finished()) {
+            if (other.number() >= own.number() && !other.name().equals(own.name())) {
+                throw new QuorateException(
+                                ErrorCode.OBJECT_IN_USE,
+                                "another backup, "
+                                        + storage.pathOf(other)
+                                        + ", finished while this one ran")
+                        .withHint("Run one backup at a time for each location.");
             }
         }
-        Files.delete(folder);
+    }
+
+    /// Deletes what the backups that a finished one has overtaken left.
+    void deleteOvertaken(Folder finished) throws IOException {
+        for (Folder folder : storage.folders()) {
+            if (!folder.isFinished() && folder.number() <= finished.number()) {
+                storage.delete(folder);
+            }
+        }
     }
 
     /// The folder of the newest finished backup; null if there is none.
-    @Nullable Path newest() throws IOException {
+    @Nullable Folder newest() throws IOException {
         List<Folder> finished = finished();
-        return finished.isEmpty() ? null : finished.getLast().path;
+        return finished.isEmpty() ? null : finished.getLast();
     }
 
     /// The chain that ends with the newest backup, which must be finished.
     Chain latest() throws IOException {
-        List<Folder> all = folders();
-        if (all.isEmpty()) {
-            throw noBackup();
-        }
-        if (all.getLast().isPartial) {
+        List<Folder> all = storage.folders();
+        if (!all.isEmpty() && !all.getLast().isFinished()) {
             throw new QuorateException(
                             ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "the newest backup, " + all.getLast().path + ", is incomplete")
+                            "the newest backup, "
+                                    + storage.pathOf(all.getLast())
+                                    + ", is incomplete")
                     .withHint(
                             "It was interrupted or is still running. "
                                     + coverage()
                                     + " Choose a time with --time.");
         }
+        return newestChain();
+    }
+
+    /// The chain that ends with the newest finished backup.
+    Chain newestChain() throws IOException {
         List<Folder> finished = finished();
+        if (finished.isEmpty()) {
+            throw noBackup();
+        }
         List<StoredBackup> chain = chain(finished, finished.size() - 1);
         return new Chain(chain, chain.getLast().manifest().at());
     }
@@ -164,7 +134,7 @@ final class BackupDirectory {
         long millis = time.toEpochMilli();
         Manifest covering = null;
         for (Folder folder : finished().reversed()) {
-            StoredBackup backup = openUnlessDamaged(folder, _ -> {});
+            StoredBackup backup = openIfReadable(folder, _ -> {});
             Manifest manifest = backup == null ? null : backup.manifest();
             if (manifest != null && manifest.at().millis() == millis) {
                 return manifest.at();
@@ -214,7 +184,7 @@ final class BackupDirectory {
         }
         List<QuorateException> damage = new ArrayList<>();
         for (int index = finished.size() - 1; index >= 0; index--) {
-            StoredBackup backup = openUnlessDamaged(finished.get(index), damage::add);
+            StoredBackup backup = openIfReadable(finished.get(index), damage::add);
             if (backup != null
                     && (at.equals(backup.manifest().at())
                             || (at.isAfter(backup.manifest().since())
@@ -225,93 +195,88 @@ final class BackupDirectory {
         String problem = damage.isEmpty() ? "" : "; " + damage.getLast().message();
         throw new QuorateException(
                         ErrorCode.INVALID_PARAMETER_VALUE,
-                        "no backup in " + root + " covers " + Progress.time(at) + problem)
+                        "no backup in " + storage + " covers " + Progress.time(at) + problem)
                 .withHint(coverage());
     }
 
     /// A sentence that names the times which the manifests cover.
     String coverage() throws IOException {
-        List<String> periods = new ArrayList<>();
-        Manifest full = null;
-        Manifest last = null;
+        // The timestamps of each chain, and the chain of each backup by its id.
+        List<List<Timestamp>> chains = new ArrayList<>();
+        Map<Long, List<Timestamp>> chainOf = new HashMap<>();
         for (Folder folder : finished()) {
-            StoredBackup backup = openUnlessDamaged(folder, _ -> {});
-            Manifest manifest = backup == null ? null : backup.manifest();
-            if (manifest != null && manifest.isFull()) {
-                full = manifest;
-                last = manifest;
-                periods.add(Progress.time(manifest.at()));
-            } else if (manifest != null
-                    && full != null
-                    && last != null
-                    && manifest.parent() == last.id()) {
-                last = manifest;
-                periods.set(
-                        periods.size() - 1,
-                        Progress.time(full.at()) + " to " + Progress.time(last.at()));
+            StoredBackup backup = openIfReadable(folder, _ -> {});
+            if (backup == null) {
+                continue;
+            }
+            Manifest manifest = backup.manifest();
+            List<Timestamp> chain =
+                    manifest.isFull() ? new ArrayList<>() : chainOf.get(manifest.parent());
+            if (chain != null) {
+                if (manifest.isFull()) {
+                    chains.add(chain);
+                }
+                chain.add(manifest.at());
+                chainOf.put(manifest.id(), chain);
             }
         }
+        List<String> periods = chains.stream().map(BackupDirectory::period).toList();
         return periods.isEmpty()
                 ? "The backups cover no time."
                 : "The backups cover " + String.join(", ", periods) + ".";
     }
 
-    private static List<StoredBackup> chain(List<Folder> finished, int last) throws IOException {
-        List<StoredBackup> chain =
-                new ArrayList<>(List.of(StoredBackup.open(finished.get(last).path)));
-        for (int index = last - 1; !chain.getLast().manifest().isFull(); index--) {
-            StoredBackup child = chain.getLast();
-            StoredBackup parent = index < 0 ? null : StoredBackup.open(finished.get(index).path);
-            if (parent == null || parent.manifest().id() != child.manifest().parent()) {
-                throw StoredBackup.damaged(
-                        child.path(),
-                        "follows a backup of "
-                                + Progress.time(child.manifest().since())
-                                + ", which is missing");
-            }
-            chain.add(parent);
-        }
-        return List.copyOf(chain.reversed());
+    private static String period(List<Timestamp> chain) {
+        String start = Progress.time(chain.getFirst());
+        return chain.size() == 1 ? start : start + " to " + Progress.time(Collections.max(chain));
     }
 
-    private static @Nullable StoredBackup openUnlessDamaged(
-            Folder folder, Consumer<QuorateException> damage) throws IOException {
+    /// A backup's parent is the one before it, unless another ran at the same time.
+    private List<StoredBackup> chain(List<Folder> finished, int last) throws IOException {
+        List<StoredBackup> chain =
+                new ArrayList<>(List.of(StoredBackup.open(location, finished.get(last))));
+        List<QuorateException> unreadable = new ArrayList<>();
+        for (int index = last - 1; index >= 0 && !chain.getLast().manifest().isFull(); index--) {
+            StoredBackup earlier = openIfReadable(finished.get(index), unreadable::add);
+            if (earlier != null && earlier.manifest().id() == chain.getLast().manifest().parent()) {
+                chain.add(earlier);
+                unreadable.clear();
+            }
+        }
+        StoredBackup first = chain.getLast();
+        if (first.manifest().isFull()) {
+            return List.copyOf(chain.reversed());
+        }
+        if (!unreadable.isEmpty()) {
+            throw unreadable.getFirst();
+        }
+        throw StoredBackup.damaged(
+                first.path(),
+                "follows a backup of "
+                        + Progress.time(first.manifest().since())
+                        + ", which is missing");
+    }
+
+    /// Null if its manifest is damaged or the keys do not fit.
+    @Nullable StoredBackup openIfReadable(Folder folder, Consumer<QuorateException> problem)
+            throws IOException {
         try {
-            return StoredBackup.open(folder.path);
-        } catch (QuorateException damaged) {
-            damage.accept(damaged);
+            return StoredBackup.open(location, folder);
+        } catch (QuorateException unreadable) {
+            problem.accept(unreadable);
             return null;
         }
     }
 
-    private List<Folder> finished() throws IOException {
-        return folders().stream().filter(folder -> !folder.isPartial).toList();
-    }
-
-    private List<Folder> folders() throws IOException {
-        if (Files.exists(root) && !Files.isDirectory(root)) {
-            throw new IOException(root + " is not a directory");
-        }
-        List<Folder> folders = new ArrayList<>();
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(root)) {
-            for (Path child : children) {
-                Matcher name = FOLDER.matcher(String.valueOf(child.getFileName()));
-                if (name.matches()) {
-                    folders.add(
-                            new Folder(
-                                    child, Integer.parseInt(name.group(1)), name.group(3) != null));
-                }
-            }
-        }
-        folders.sort(Comparator.comparingInt(Folder::number).thenComparing(Folder::path));
-        return folders;
+    List<Folder> finished() throws IOException {
+        return storage.folders().stream().filter(Folder::isFinished).toList();
     }
 
     private QuorateException noBackup() {
         return new QuorateException(
                         ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        root + " holds no finished backup")
+                        storage + " holds no finished backup")
                 .withHint(
-                        "Name the directory that was given to quorate backup. Its first backup is a full one, taken without --incremental.");
+                        "Name the location that was given to quorate backup. Its first backup is a full one, taken without --incremental.");
     }
 }

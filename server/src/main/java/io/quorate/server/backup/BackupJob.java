@@ -6,6 +6,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionQuery;
+import io.quorate.server.backup.storage.BackupStorage;
+import io.quorate.server.backup.storage.Folder;
 import io.quorate.sql.api.BackupService;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
@@ -24,11 +26,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes one backup: reads all regions at one timestamp, each into a file of its own, then writes the manifest.
+/// Takes one backup: reads all regions at one timestamp, each into files of its own, then writes the manifest.
 public final class BackupJob {
     private static final Logger log = LoggerFactory.getLogger(BackupJob.class);
 
@@ -37,39 +40,52 @@ public final class BackupJob {
 
     private static final long RENEW_NANOS = 60_000_000_000L;
 
+    /// The size of a data file as a multiple of the page size, which makes it 4 MiB.
+    private static final long FILE_PAGES = 16;
+
     private final JobContext context;
+    private final BackupStorage storage;
     private final BackupDirectory directory;
     private final Workers workers;
     private final long id;
+    private final AtomicInteger lastFile = new AtomicInteger();
     private long renewedNanos;
     private boolean hasFailed;
 
-    /// @param random becomes the backup's id, which is never 0
     public BackupJob(JobContext context, Path directory, long random) {
+        this(context, BackupLocation.of(directory), random);
+    }
+
+    /// @param random becomes the backup's id, which is never 0
+    public BackupJob(JobContext context, BackupLocation location, long random) {
         this.context = context;
-        this.directory = new BackupDirectory(directory);
+        storage = location.storage();
+        directory = new BackupDirectory(location);
         workers = new Workers(context);
         id = random | 1;
     }
 
-    /// Returns the backup's timestamp. A backup that fails leaves nothing in the directory.
+    /// Returns the backup's timestamp. A backup that fails deletes its files if it can.
     ///
     /// @param keepHistory how long the cluster keeps the versions that the next incremental backup needs
-    @SuppressWarnings("try") // the lock is only held
     public Timestamp run(boolean isIncremental, Duration keepHistory) throws IOException {
+        return take(isIncremental, keepHistory).manifest().at();
+    }
+
+    @SuppressWarnings("try") // the lock is only held
+    StoredBackup take(boolean isIncremental, Duration keepHistory) throws IOException {
         long began = context.clock().nanos();
         try (ClusterLink link = ClusterLink.open(context, () -> hasFailed || workers.hasFailed());
-                Closeable lock = directory.lock()) {
+                Closeable lock = storage.lock()) {
             BackupService service = link.service();
             Manifest parent = isIncremental ? parent() : null;
             long replaced = parent == null ? newestId() : parent.id();
-            Path partial = directory.createPartial(parent == null);
+            BackupFiles partial = directory.create(parent == null, id);
             Manifest manifest;
-            Path folder;
             try {
                 manifest = export(service, parent, partial);
                 service.hold(new BackupService.Point(id, manifest.at()), keepHistory.toMillis());
-                folder = directory.finish(partial, manifest);
+                directory.requireNotOvertaken(partial.folder());
             } catch (IOException | RuntimeException failure) {
                 abandon(service, partial, failure);
                 if (failure instanceof QuorateException error
@@ -78,12 +94,13 @@ public final class BackupJob {
                 }
                 throw failure;
             }
+            StoredBackup backup = finish(service, partial, manifest);
             context.output()
                     .accept(
                             String.format(
                                     Locale.ROOT,
                                     "%s is complete: %,d records, %s, in %s",
-                                    folder,
+                                    backup.path(),
                                     manifest.blocks().stream()
                                             .mapToLong(Manifest.Block::versions)
                                             .sum(),
@@ -98,15 +115,46 @@ public final class BackupJob {
                                                 .truncatedTo(ChronoUnit.SECONDS));
             }
             release(service, replaced);
-            return manifest.at();
+            deleteOvertaken(backup);
+            return backup;
         }
     }
 
-    /// Extending a chain that cannot be restored would only look like a backup.
-    private Manifest parent() throws IOException {
-        BackupDirectory.Chain chain = directory.latest();
+    /// After a failure here the folder stays: its manifest may be stored, and another backup may build on it.
+    private StoredBackup finish(BackupService service, BackupFiles partial, Manifest manifest)
+            throws IOException {
         try {
-            chain.verify(context, workers);
+            StoredBackup backup = StoredBackup.finish(partial, manifest);
+            directory.requireNotOvertaken(backup.files().folder());
+            return backup;
+        } catch (IOException | RuntimeException failure) {
+            hasFailed = true;
+            release(service, id);
+            throw failure;
+        }
+    }
+
+    private void deleteOvertaken(StoredBackup backup) {
+        try {
+            directory.deleteOvertaken(backup.files().folder());
+        } catch (IOException failure) {
+            context.output()
+                    .accept(
+                            "warning: files of an interrupted backup remain: "
+                                    + failure.getMessage());
+        }
+    }
+
+    /// Extending a chain that cannot be restored would only look like a backup. Remote files are not downloaded for
+    /// this: their sizes are checked.
+    private Manifest parent() throws IOException {
+        BackupDirectory.Chain chain = directory.newestChain();
+        try {
+            if (storage.isRemote()) {
+                chain.requireFiles();
+            } else {
+                chain.verify(context, workers);
+            }
         } catch (QuorateException damaged) {
             throw damaged.withHint(
                     "An incremental backup on top of it could not be restored. Take a full backup.");
@@ -116,16 +164,18 @@ public final class BackupJob {
 
     /// Of the backup whose hold a full one replaces; 0 if there is none.
     private long newestId() throws IOException {
-        Path newest = directory.newest();
-        try {
-            return newest == null ? 0 : StoredBackup.open(newest).manifest().id();
-        } catch (QuorateException damaged) {
-            context.output().accept("warning: " + damaged.message());
-            return 0;
-        }
+        Folder newest = directory.newest();
+        StoredBackup backup =
+                newest == null
+                        ? null
+                        : directory.openIfReadable(
+                                newest,
+                                problem ->
+                                        context.output().accept("warning: " + problem.message()));
+        return backup == null ? 0 : backup.manifest().id();
     }
 
-    private Manifest export(BackupService service, @Nullable Manifest parent, Path folder)
+    private Manifest export(BackupService service, @Nullable Manifest parent, BackupFiles folder)
             throws IOException {
         renewedNanos = context.clock().nanos();
         BackupService.Plan plan =
@@ -149,13 +199,7 @@ public final class BackupJob {
                 regions.size(),
                 context.parallel(),
                 (number, own) ->
-                        files.put(
-                                number,
-                                exportRegion(
-                                        own,
-                                        regions.get(number),
-                                        new DataFile(folder, number + 1),
-                                        progress)),
+                        files.put(number, exportRegion(own, regions.get(number), folder, progress)),
                 () -> {
                     progress.show();
                     if (context.clock().nanos() - renewedNanos >= RENEW_NANOS) {
@@ -198,9 +242,14 @@ public final class BackupJob {
     }
 
     private List<Manifest.Block> exportRegion(
-            BackupService service, List<VersionQuery> queries, DataFile file, Progress progress)
+            BackupService service,
+            List<VersionQuery> queries,
+            BackupFiles folder,
+            Progress progress)
             throws IOException {
-        try (DataFile.Writer writer = new DataFile.Writer(file)) {
+        try (PageWriter writer =
+                new PageWriter(
+                        folder, lastFile::incrementAndGet, FILE_PAGES * context.pageBytes())) {
             for (VersionQuery first : queries) {
                 VersionQuery query = first;
                 while (query != null && !workers.hasFailed()) {
@@ -216,11 +265,11 @@ public final class BackupJob {
         }
     }
 
-    private void abandon(BackupService service, Path partial, Exception failure) {
+    private void abandon(BackupService service, BackupFiles partial, Exception failure) {
         hasFailed = true;
         release(service, id);
         try {
-            BackupDirectory.delete(partial);
+            storage.delete(partial.folder());
         } catch (IOException left) {
             failure.addSuppressed(left);
         }

@@ -1,174 +1,91 @@
 package io.quorate.server.backup;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.region.api.VersionPage;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.zip.CRC32C;
-import java.util.zip.DataFormatException;
-import java.util.zip.Deflater;
-import java.util.zip.Inflater;
-import org.jspecify.annotations.Nullable;
 
-/// A file of a backup that holds the pages of one region: a header, then each page compressed.
-record DataFile(Path backup, int number) {
-    private static final ByteSlice HEADER = ByteSlice.utf8("QBKD").concat(ByteSlice.of(1));
+/// A file of a backup that holds pages of one region: a header, then each page as a block, compressed and perhaps encrypted.
+record DataFile(BackupFiles backup, int number) {
+    static final ByteSlice HEADER = ByteSlice.utf8("QBKD").concat(ByteSlice.of(1));
 
-    Path path() {
-        return backup.resolve(String.format(Locale.ROOT, "%06d.data", number));
+    /// The most that one read takes, unless a single block is larger.
+    static final int READ_BYTES_MAX = 1 << 20;
+
+    String name() {
+        return String.format(Locale.ROOT, "%06d.data", number);
     }
 
     static int checksum(byte[] bytes, int length) {
+        return checksum(ByteSlice.wrap(bytes, 0, length));
+    }
+
+    static int checksum(ByteSlice bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
+        crc.update(bytes.asByteBuffer());
         return (int) crc.getValue();
     }
 
-    static void writeAll(FileChannel file, ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            file.write(bytes);
+    /// Groups blocks that follow each other in a file, so that one read gets them.
+    static List<List<Manifest.Block>> runs(List<Manifest.Block> blocks) {
+        List<List<Manifest.Block>> runs = new ArrayList<>();
+        int start = 0;
+        for (int end = 1; end <= blocks.size(); end++) {
+            if (end == blocks.size()
+                    || blocks.get(end).file() != blocks.get(start).file()
+                    || blocks.get(end).offset() != blocks.get(end - 1).end()
+                    || blocks.get(end).end() - blocks.get(start).offset() > READ_BYTES_MAX) {
+                runs.add(blocks.subList(start, end));
+                start = end;
+            }
         }
-    }
-
-    /// Throws DATA_CORRUPTED unless the file is there and ends with its last block.
-    void requireSize(List<Manifest.Block> blocks) throws IOException {
-        if (!Files.exists(path())) {
-            throw StoredBackup.damaged(path(), "is missing");
-        }
-        long expected = blocks.getLast().offset() + blocks.getLast().storedBytes();
-        long size = Files.size(path());
-        if (size != expected) {
-            throw StoredBackup.damaged(path(), "has " + size + " bytes instead of " + expected);
-        }
+        return runs;
     }
 
     /// Reads every byte, and throws DATA_CORRUPTED unless all are as they were written.
     void verify(List<Manifest.Block> blocks) throws IOException {
-        requireSize(blocks);
-        try (FileChannel file = FileChannel.open(path())) {
-            if (!ByteSlice.wrap(read(file, 0, HEADER.length())).equals(HEADER)) {
-                throw StoredBackup.damaged(path(), "has a wrong header");
-            }
-            for (Manifest.Block block : blocks) {
-                stored(file, block);
-            }
+        for (List<Manifest.Block> run : runs(blocks)) {
+            read(run);
         }
     }
 
-    VersionPage page(Manifest.Block block) throws IOException {
-        try (FileChannel file = FileChannel.open(path());
-                Inflater inflater = new Inflater()) {
-            inflater.setInput(stored(file, block));
-            byte[] page = new byte[block.pageBytes()];
-            if (inflater.inflate(page) != page.length) {
-                throw new DataFormatException("the page is too short");
-            }
-            return new VersionPage(ByteSlice.wrap(page));
-        } catch (DataFormatException malformed) {
-            throw StoredBackup.damaged(
-                    path(),
-                    "cannot be decompressed at byte "
-                            + block.offset()
-                            + ": "
-                            + malformed.getMessage());
+    /// The compressed pages of one of the [#runs]. Throws DATA_CORRUPTED unless they are as they were written.
+    List<ByteSlice> read(List<Manifest.Block> run) throws IOException {
+        long first = run.getFirst().offset();
+        long start = first == HEADER.length() ? 0 : first;
+        ByteSlice bytes = read(start, Math.toIntExact(run.getLast().end() - start));
+        if (start == 0 && !bytes.startsWith(HEADER)) {
+            throw backup.damaged(name(), "has a wrong header");
         }
+        List<ByteSlice> pages = new ArrayList<>();
+        for (Manifest.Block block : run) {
+            ByteSlice stored =
+                    bytes.slice((int) (block.offset() - start), (int) (block.end() - start));
+            if (checksum(stored) != block.checksum()) {
+                throw backup.damaged(name(), "fails its checksum at byte " + block.offset());
+            }
+            ByteSlice compressed = backup.decrypt(number, block.offset(), stored);
+            if (compressed == null) {
+                throw backup.damaged(name(), "fails authentication at byte " + block.offset());
+            }
+            pages.add(compressed);
+        }
+        return pages;
     }
 
-    private byte[] stored(FileChannel file, Manifest.Block block) throws IOException {
-        byte[] stored = read(file, block.offset(), block.storedBytes());
-        if (checksum(stored, stored.length) != block.checksum()) {
-            throw StoredBackup.damaged(path(), "fails its checksum at byte " + block.offset());
+    private ByteSlice read(long offset, int length) throws IOException {
+        byte[] bytes;
+        try {
+            bytes = backup.storage().read(backup.folder(), name(), offset, length);
+        } catch (NoSuchFileException missing) {
+            throw backup.damaged(name(), "is missing");
         }
-        return stored;
-    }
-
-    private byte[] read(FileChannel file, long offset, int length) throws IOException {
-        byte[] bytes = new byte[length];
-        ByteBuffer target = ByteBuffer.wrap(bytes);
-        while (target.hasRemaining()) {
-            if (file.read(target, offset + target.position()) < 0) {
-                throw StoredBackup.damaged(path(), "ends early");
-            }
+        if (bytes.length < length) {
+            throw backup.damaged(name(), "ends early");
         }
-        return bytes;
-    }
-
-    /// Creates the file with its first page, so an empty region has none.
-    static final class Writer implements Closeable {
-        private final DataFile target;
-        private final List<Manifest.Block> blocks = new ArrayList<>();
-        private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-        private final ByteWriter stored = new ByteWriter();
-        private final byte[] chunk = new byte[64 << 10];
-        private @Nullable FileChannel file;
-
-        Writer(DataFile target) {
-            this.target = target;
-        }
-
-        /// @param page not empty
-        Manifest.Block add(VersionPage page) throws IOException {
-            if (file == null) {
-                file =
-                        FileChannel.open(
-                                target.path(),
-                                StandardOpenOption.CREATE_NEW,
-                                StandardOpenOption.WRITE);
-                writeAll(file, HEADER.asByteBuffer());
-            }
-            VersionPage.Cursor cursor = page.cursor();
-            Check.that(cursor.next(), "a block has a version");
-            ByteSlice first = cursor.key();
-            int versions = 1;
-            while (cursor.next()) {
-                versions++;
-            }
-            stored.clear();
-            deflater.reset();
-            deflater.setInput(page.bytes().asByteBuffer());
-            deflater.finish();
-            while (!deflater.finished()) {
-                stored.putRaw(chunk, 0, deflater.deflate(chunk));
-            }
-            Manifest.Block block =
-                    new Manifest.Block(
-                            target.number,
-                            file.position(),
-                            stored.length(),
-                            checksum(stored.backingArray(), stored.length()),
-                            page.bytes().length(),
-                            versions,
-                            first,
-                            cursor.key());
-            writeAll(file, ByteBuffer.wrap(stored.backingArray(), 0, stored.length()));
-            blocks.add(block);
-            return block;
-        }
-
-        /// Makes the file durable.
-        List<Manifest.Block> finish() throws IOException {
-            if (file != null) {
-                file.force(true);
-            }
-            return blocks;
-        }
-
-        @Override
-        public void close() throws IOException {
-            deflater.close();
-            if (file != null) {
-                file.close();
-            }
-        }
+        return ByteSlice.wrap(bytes);
     }
 }

@@ -32,10 +32,16 @@ public record JobContext(
                         broken -> {
                             throw new IllegalStateException(broken);
                         });
+        return of(gateways, tasks, new MachineClock(), parallel, output);
+    }
+
+    /// As [#standard], on the threads and clock of a node.
+    public static JobContext of(
+            Gateways gateways, Tasks tasks, Clock clock, int parallel, Consumer<String> output) {
         return new JobContext(
                 gateways,
                 tasks,
-                new MachineClock(),
+                clock,
                 parallel,
                 PAGE_BYTES,
                 SplitConfig.STANDARD.regionBytesMax() / 2,

@@ -32,7 +32,7 @@ record Manifest(
     private static final ByteSlice MAGIC = ByteSlice.utf8("QBKM");
     private static final int VERSION = 2;
 
-    /// A compressed page in a data file. Its keys belong to one index, or to the catalog.
+    /// A stored page in a data file. Its keys belong to one index, or to the catalog.
     record Block(
             int file,
             long offset,
@@ -42,6 +42,10 @@ record Manifest(
             int versions,
             ByteSlice first,
             ByteSlice last) {
+        long end() {
+            return offset + storedBytes;
+        }
+
         boolean meets(KeyRange range) {
             ByteSlice end = range.end();
             return last.compareTo(range.start()) >= 0 && (end == null || first.compareTo(end) < 0);

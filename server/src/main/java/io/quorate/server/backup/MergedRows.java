@@ -6,14 +6,13 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
-import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The values that the keys of a range had at one timestamp, in key order, merged from the blocks of a chain. Holds one
-/// page of each backup at most.
+/// page and one read of each backup at most.
 final class MergedRows {
     private final PriorityQueue<Source> sources = new PriorityQueue<>();
     private @Nullable ByteSlice key;
@@ -27,7 +26,7 @@ final class MergedRows {
                     backup.manifest().blocks().stream()
                             .filter(block -> block.meets(range) && wanted.test(block))
                             .toList();
-            advance(new Source(backup, blocks.iterator(), range, chain.at()));
+            advance(new Source(backup, new PageReader(backup, blocks), range, chain.at()));
         }
     }
 
@@ -63,14 +62,14 @@ final class MergedRows {
     /// The versions of one backup up to the timestamp. Sources sort by key, and the newer backup first.
     private static final class Source implements Comparable<Source> {
         private final StoredBackup backup;
-        private final Iterator<Manifest.Block> blocks;
+        private final PageReader pages;
         private final KeyRange range;
         private final Timestamp at;
         private VersionPage.Cursor cursor = VersionPage.EMPTY.cursor();
 
-        Source(StoredBackup backup, Iterator<Manifest.Block> blocks, KeyRange range, Timestamp at) {
+        Source(StoredBackup backup, PageReader pages, KeyRange range, Timestamp at) {
             this.backup = backup;
-            this.blocks = blocks;
+            this.pages = pages;
             this.range = range;
             this.at = at;
         }
@@ -82,11 +81,11 @@ final class MergedRows {
                         return true;
                     }
                 }
-                if (!blocks.hasNext()) {
+                VersionPage page = pages.next();
+                if (page == null) {
                     return false;
                 }
-                Manifest.Block block = blocks.next();
-                cursor = backup.file(block.file()).page(block).cursor();
+                cursor = page.cursor();
             }
         }
 

@@ -29,8 +29,12 @@ public final class RestoreJob {
     private final Workers workers;
 
     public RestoreJob(JobContext context, Path directory) {
+        this(context, BackupLocation.of(directory));
+    }
+
+    public RestoreJob(JobContext context, BackupLocation location) {
         this.context = context;
-        this.directory = new BackupDirectory(directory);
+        this.directory = new BackupDirectory(location);
         workers = new Workers(context);
     }
 
@@ -148,10 +152,11 @@ public final class RestoreJob {
         return regions;
     }
 
-    /// Each thread holds a page of every backup, and all of them together may take a quarter of the heap.
+    /// Each thread holds a page and a read of every backup, and all of them together may take a quarter of the heap.
     private int threads(BackupDirectory.Chain chain) {
         long bytes = 1;
         for (StoredBackup backup : chain.backups()) {
+            bytes += Math.min(DataFile.READ_BYTES_MAX, backup.manifest().storedBytes());
             bytes +=
                     backup.manifest().blocks().stream()
                             .mapToLong(Manifest.Block::pageBytes)

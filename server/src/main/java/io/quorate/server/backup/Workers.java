@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the numbered parts of a job on several threads. The first failure ends all of them.
+/// Runs the numbered parts of a job on several threads. The first failure ends all of them. They are platform threads,
+/// since they compress and block on files.
 final class Workers {
     private static final long POLL_NANOS = 20_000_000L;
 
@@ -37,7 +38,7 @@ final class Workers {
         for (int thread = 0; thread < count; thread++) {
             ClusterLink link = new ClusterLink(context, thread, this::hasFailed);
             context.tasks()
-                    .start(
+                    .startLoop(
                             "backup-worker",
                             () -> {
                                 try (link) {

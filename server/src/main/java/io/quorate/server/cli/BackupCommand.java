@@ -1,15 +1,14 @@
 package io.quorate.server.cli;
 
 import io.quorate.server.backup.BackupJob;
+import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.JobContext;
+import io.quorate.server.backup.Retention;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,21 +20,23 @@ import picocli.CommandLine.Spec;
 /// `quorate backup`.
 @Command(
         name = "backup",
-        description = "Backs up a running cluster to a directory on this machine.",
+        description = "Backs up a running cluster to a directory on this machine or to S3.",
         mixinStandardHelpOptions = true)
 final class BackupCommand implements Callable<Integer> {
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,5})(m|h|d)");
-
     @Spec private @Nullable CommandSpec spec;
 
     @Mixin private BackupOptions options = new BackupOptions();
 
-    @Parameters(paramLabel = "DIRECTORY", description = "gets one folder for each backup")
-    private Path directory = Path.of("");
+    @Mixin private LocationOptions access = new LocationOptions();
+
+    @Parameters(
+            paramLabel = "LOCATION",
+            description = "a directory or s3://BUCKET/PREFIX; gets one folder for each backup")
+    private String target = "";
 
     @Option(
             names = "--incremental",
-            description = "store only the changes since the directory's newest backup")
+            description = "store only the changes since the location's newest backup")
     private boolean incremental;
 
     @Option(
@@ -46,28 +47,25 @@ final class BackupCommand implements Callable<Integer> {
             defaultValue = "2h")
     private String keepHistory = "";
 
+    @Option(
+            names = "--retain",
+            paramLabel = "DURATION",
+            description =
+                    "afterwards, delete the backups that no restore to a time within this period needs: 12h, 30d")
+    private @Nullable String retain;
+
     @Override
     public Integer call() throws IOException {
         JobContext context = options.context(Objects.requireNonNull(spec).commandLine().getOut());
-        new BackupJob(context, directory, new SecureRandom().nextLong())
-                .run(incremental, duration(keepHistory));
+        Duration history = Durations.zeroOrMore("--keep-history", keepHistory);
+        Duration retained = retain == null ? null : Durations.positive("--retain", retain);
+        try (BackupLocation location = access.open(target)) {
+            new BackupJob(context, location, new SecureRandom().nextLong())
+                    .run(incremental, history);
+            if (retained != null) {
+                Retention.apply(location, retained, context.output());
+            }
+        }
         return 0;
-    }
-
-    private static Duration duration(String text) {
-        if (text.equals("0")) {
-            return Duration.ZERO;
-        }
-        Matcher parts = DURATION.matcher(text);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException(
-                    "--keep-history is 0 or a duration like 90m, 25h or 2d, not " + text);
-        }
-        long count = Long.parseLong(parts.group(1));
-        return switch (parts.group(2)) {
-            case "m" -> Duration.ofMinutes(count);
-            case "h" -> Duration.ofHours(count);
-            default -> Duration.ofDays(count);
-        };
     }
 }

@@ -42,6 +42,7 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin private StorageOptions storage = new StorageOptions();
     @Mixin private SecurityOptions security = new SecurityOptions();
     @Mixin private MonitoringOptions monitoring = new MonitoringOptions();
+    @Mixin private ScheduleOptions backups = new ScheduleOptions();
 
     @SuppressWarnings("UnusedVariable") // Configuration reads it before the others are parsed.
     @Mixin
@@ -144,6 +145,7 @@ final class NodeCommand implements Callable<Integer> {
         List<Integer> ownPorts = List.of(pgPort, peerAddress.getPort());
         monitoring.check(1, ownPorts);
         security.load();
+        backups.load();
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
         SecurityOptions.print(security.tlsWarnings(pgAddress, peerAddress), err);
         if (fault != null) {
@@ -192,6 +194,7 @@ final class NodeCommand implements Callable<Integer> {
         monitoring.configure(node);
         node.listen(pgAddress, security.clientTls());
         Running.awaitReady(node);
+        backups.start(node);
         SecurityOptions.print(
                 SecurityOptions.passwordWarnings(pgAddress, node.superuserHasPassword()), err);
         SecurityOptions.print(

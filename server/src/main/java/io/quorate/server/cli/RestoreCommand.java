@@ -1,9 +1,9 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.RestoreJob;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -27,8 +27,10 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Mixin private BackupOptions options = new BackupOptions();
 
-    @Parameters(paramLabel = "DIRECTORY", description = "as it was given to `quorate backup`")
-    private Path directory = Path.of("");
+    @Mixin private LocationOptions access = new LocationOptions();
+
+    @Parameters(paramLabel = "LOCATION", description = "as it was given to `quorate backup`")
+    private String source = "";
 
     @Option(
             names = "--time",
@@ -45,10 +47,16 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        try (BackupLocation location = access.open(source)) {
+            return restore(location);
+        }
+    }
+
+    private int restore(BackupLocation location) throws IOException {
         RestoreJob job =
                 new RestoreJob(
                         options.context(Objects.requireNonNull(spec).commandLine().getOut()),
-                        directory);
+                        location);
         Timestamp at = time == null ? null : timestamp(job, time);
         if (check) {
             job.check(at);

@@ -38,6 +38,7 @@ final class StartCommand implements Callable<Integer> {
     @Mixin private StorageOptions storage = new StorageOptions();
     @Mixin private SecurityOptions security = new SecurityOptions();
     @Mixin private MonitoringOptions monitoring = new MonitoringOptions();
+    @Mixin private ScheduleOptions backups = new ScheduleOptions();
 
     @SuppressWarnings("UnusedVariable") // Configuration reads it before the others are parsed.
     @Mixin
@@ -74,6 +75,7 @@ final class StartCommand implements Callable<Integer> {
         checkDirectory();
         monitoring.check(nodes, exactPorts());
         security.load();
+        backups.load();
         LocalCluster cluster =
                 LocalCluster.start(
                         nodes,
@@ -101,6 +103,7 @@ final class StartCommand implements Callable<Integer> {
                             wanted != null,
                             security.clientTls());
             cluster.nodes().forEach(Running::awaitReady);
+            cluster.nodes().forEach(backups::start);
             openConsoles(cluster.nodes(), consoles);
         } catch (IOException | RuntimeException failed) {
             close.run();

@@ -29,6 +29,8 @@ import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.StorageEngines;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.server.backup.schedule.BackupSchedule;
+import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ClientLimits;
@@ -63,6 +65,7 @@ public final class QuorateNode implements AutoCloseable {
     private final TsoNode tso;
     private final StorageEngine engine;
     private final RegionStore regions;
+    private final Transactions transactions;
     private final QuorateSql sql;
     private final GarbageCollection garbageCollection;
     private final NodeRegistry registry;
@@ -70,6 +73,7 @@ public final class QuorateNode implements AutoCloseable {
     private final int clientSocketsMax;
     private final AtomicReference<@Nullable PgServer> pgServer = new AtomicReference<>();
     private final Promise<QuorateException> expelled = new Promise<>();
+    private volatile @Nullable BackupScheduler backups;
     private volatile boolean isPreparingLogins;
     private volatile boolean hasEndedClients;
 
@@ -163,7 +167,7 @@ public final class QuorateNode implements AutoCloseable {
                                 tso::leader,
                                 tso.meta()::allocateIds,
                                 storage.split()));
-        Transactions transactions =
+        transactions =
                 new Transactions(
                         env,
                         tso.oracle(),
@@ -271,6 +275,14 @@ public final class QuorateNode implements AutoCloseable {
         sql.logStatementsSlowerThan(millis);
     }
 
+    /// Takes part in scheduled backups until the node is closed. Once per node.
+    public void scheduleBackups(BackupSchedule schedule) {
+        if (backups != null) {
+            throw new IllegalStateException("a node has one backup schedule");
+        }
+        backups = new BackupScheduler(env, transactions, sql, schedule);
+    }
+
     /// What an HTTP port serves of this node.
     public NodeMonitor monitor() {
         return monitor;
@@ -361,6 +373,10 @@ public final class QuorateNode implements AutoCloseable {
     @Override
     public void close() {
         endClients();
+        BackupScheduler scheduler = backups;
+        if (scheduler != null) {
+            scheduler.close();
+        }
         monitor.close();
         registry.close();
         garbageCollection.close();

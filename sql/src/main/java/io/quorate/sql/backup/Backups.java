@@ -121,6 +121,11 @@ public final class Backups implements BackupService {
         restores.finish(point, catalog);
     }
 
+    /// Whether the backup's [Hold] is still recorded.
+    public boolean knows(long backup) {
+        return own.call(transaction -> Hold.read(transaction, backup) != null);
+    }
+
     /// Throws if a restore has closed the cluster. Reads nothing while a database is open.
     public void requireOpen(Catalog catalog) {
         if (isClosed(catalog)) {

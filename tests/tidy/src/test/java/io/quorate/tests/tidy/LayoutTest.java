@@ -34,6 +34,8 @@ class LayoutTest {
                     List.of("io.quorate.server.security", "io.quorate.sql.function.crypto"),
                     "io.prometheus",
                     List.of("io.quorate.common.metrics", "io.quorate.server.monitor"),
+                    "software.amazon",
+                    List.of("io.quorate.server.backup.storage"),
                     "picocli",
                     List.of("io.quorate.server.cli", "io.quorate.tools.slt"),
                     "com.zaxxer.hikari",

@@ -14,6 +14,8 @@ import io.quorate.server.backup.BackupJob;
 import io.quorate.server.backup.Gateways;
 import io.quorate.server.backup.JobContext;
 import io.quorate.server.backup.RestoreJob;
+import io.quorate.server.backup.schedule.BackupSchedule;
+import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
@@ -136,6 +138,17 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    BackupScheduler schedule(int gateway, BackupSchedule schedule) {
+        return on(
+                gateway,
+                life ->
+                        new BackupScheduler(
+                                life.node().env(),
+                                life.node().transactions(),
+                                life.engine(),
+                                schedule));
     }
 
     Timestamp now() {

@@ -1,0 +1,100 @@
+package io.quorate.server.backup;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.server.backup.storage.Folder;
+import io.quorate.tso.api.Timestamp;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+
+/// One turn of a schedule: an incremental backup where that is possible, and a full one where that is due or necessary.
+public final class BackupRotation {
+    /// The history is gone, or the previous backups are damaged or have another key.
+    private static final Set<ErrorCode> NEEDS_FULL =
+            Set.of(
+                    ErrorCode.SNAPSHOT_TOO_OLD,
+                    ErrorCode.DATA_CORRUPTED,
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE);
+
+    private final JobContext context;
+    private final BackupLocation location;
+    private final BackupDirectory directory;
+    private final LongSupplier random;
+
+    /// A finished backup.
+    public record Taken(long id, Timestamp at, String folder) {}
+
+    /// @param random gives the ids of backups
+    public BackupRotation(JobContext context, BackupLocation location, LongSupplier random) {
+        this.context = context;
+        this.location = location;
+        this.random = random;
+        directory = new BackupDirectory(location);
+    }
+
+    /// Throws if the newest backup is another cluster's. A new, empty cluster with the settings of a lost one would
+    /// otherwise put its backups on top of those that are to be restored, and let them expire.
+    ///
+    /// @param isOwn judges a backup by its id
+    /// @param ownFolder of this cluster's last backup here, by which it is recognized if it is unreadable
+    public void requireOwnLocation(LongPredicate isOwn, String ownFolder) throws IOException {
+        // Creates a missing directory.
+        location.storage().lock().close();
+        Folder newest = directory.newest();
+        if (newest == null) {
+            return;
+        }
+        StoredBackup backup = directory.openIfReadable(newest, _ -> {});
+        if (backup == null
+                ? !newest.name().equals(ownFolder)
+                : !isOwn.test(backup.manifest().id())) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the newest backup, "
+                                    + location.storage().pathOf(newest)
+                                    + ", is unreadable or from another cluster")
+                    .withHint(
+                            "Choose another location, or take one full backup there with quorate backup.");
+        }
+    }
+
+    /// An incremental backup also precedes a full one that is due: a full one covers only its own timestamp.
+    ///
+    /// @param every the time between turns
+    /// @param fullEvery a full backup is due in each such period, counted from 1970
+    /// @param taken is told of each backup as soon as it is finished
+    public void turn(Duration every, Duration fullEvery, Consumer<Taken> taken) throws IOException {
+        boolean hasIncrementals = every.compareTo(fullEvery) < 0;
+        Duration keepHistory = hasIncrementals ? every.multipliedBy(2) : Duration.ZERO;
+        if (hasIncrementals && directory.newest() != null) {
+            try {
+                Timestamp full = directory.newestChain().backups().getFirst().manifest().at();
+                Taken incremental = take(true, keepHistory);
+                taken.accept(incremental);
+                long period = fullEvery.toMillis();
+                if (incremental.at().millis() / period == full.millis() / period) {
+                    return;
+                }
+            } catch (QuorateException failure) {
+                if (!NEEDS_FULL.contains(failure.code())) {
+                    throw failure;
+                }
+                context.output()
+                        .accept("warning: taking a full backup, since " + failure.message());
+            }
+        }
+        taken.accept(take(false, keepHistory));
+    }
+
+    private Taken take(boolean isIncremental, Duration keepHistory) throws IOException {
+        StoredBackup backup =
+                new BackupJob(context, location, random.getAsLong())
+                        .take(isIncremental, keepHistory);
+        return new Taken(
+                backup.manifest().id(), backup.manifest().at(), backup.files().folder().name());
+    }
+}

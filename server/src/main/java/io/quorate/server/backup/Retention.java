@@ -1,0 +1,54 @@
+package io.quorate.server.backup;
+
+import io.quorate.server.backup.storage.Folder;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Deletes the backups that no restore to a recent time needs.
+public final class Retention {
+    /// A backup that began before the newest one finished builds on the second newest.
+    private static final int NEWEST_KEPT = 2;
+
+    private Retention() {}
+
+    /// Keeps the backups taken within `period` before the newest one, the two newest, and all that those build on.
+    /// An unreadable backup has no known time, so it goes only once a later one has expired. Deletes the newest
+    /// first, so that an interruption leaves no backup without its parent.
+    @SuppressWarnings("try") // the lock is only held
+    public static void apply(BackupLocation location, Duration period, Consumer<String> output)
+            throws IOException {
+        BackupDirectory directory = new BackupDirectory(location);
+        try (Closeable lock = location.storage().lock()) {
+            Set<Long> parents = new HashSet<>();
+            long oldestMillis = 0;
+            int readable = 0;
+            boolean hasExpired = false;
+            for (Folder folder : directory.finished().reversed()) {
+                StoredBackup backup = directory.openIfReadable(folder, _ -> {});
+                if (backup != null) {
+                    Manifest manifest = backup.manifest();
+                    if (++readable == 1) {
+                        oldestMillis = manifest.at().millis() - period.toMillis();
+                    }
+                    if (parents.remove(manifest.id())
+                            || readable <= NEWEST_KEPT
+                            || manifest.at().millis() >= oldestMillis) {
+                        if (!manifest.isFull()) {
+                            parents.add(manifest.parent());
+                        }
+                        continue;
+                    }
+                    hasExpired = true;
+                } else if (!hasExpired || !parents.isEmpty()) {
+                    continue;
+                }
+                location.storage().delete(folder);
+                output.accept(location.storage().pathOf(folder) + " has expired and is deleted");
+            }
+        }
+    }
+}

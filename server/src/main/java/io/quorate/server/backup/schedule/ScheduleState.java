@@ -1,0 +1,74 @@
+package io.quorate.server.backup.schedule;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.server.backup.BackupRotation.Taken;
+import io.quorate.tso.api.Timestamp;
+import java.time.Duration;
+
+/// What the nodes share about one schedule, stored under `bs` and its name. Times are the oracle's.
+///
+/// @param createdMillis when a node first ran the schedule
+/// @param last its newest good backup; has the id 0 before the first
+/// @param runner identifies the run that holds the lease; 0 if none does
+/// @param busyUntilMillis no run begins before it: the end of the lease, or of the pause after a failure
+record ScheduleState(long createdMillis, Taken last, long runner, long busyUntilMillis) {
+    static final int CLUSTER_VERSION = 3;
+
+    private static final int VERSION = 1;
+
+    static ByteSlice key(String name) {
+        return ByteSlice.utf8("bs" + name);
+    }
+
+    static ScheduleState created(long nowMillis) {
+        return new ScheduleState(nowMillis, new Taken(0, Timestamp.ZERO, ""), 0, 0);
+    }
+
+    boolean isDue(long nowMillis, Duration every) {
+        long period = every.toMillis();
+        return nowMillis >= busyUntilMillis && nowMillis / period > last.at().millis() / period;
+    }
+
+    /// Before the first backup the age counts from the schedule's creation, so that an alert on it fires too.
+    long ageMillis(long nowMillis) {
+        return nowMillis - (last.id() == 0 ? createdMillis : last.at().millis());
+    }
+
+    ScheduleState with(Taken backup) {
+        return backup.at().isAfter(last.at())
+                ? new ScheduleState(createdMillis, backup, runner, busyUntilMillis)
+                : this;
+    }
+
+    ScheduleState busy(long newRunner, long untilMillis) {
+        return new ScheduleState(createdMillis, last, newRunner, untilMillis);
+    }
+
+    ByteSlice encode() {
+        ByteWriter out = new ByteWriter();
+        out.putByte(VERSION);
+        out.putVarLong(createdMillis);
+        out.putLong(last.id());
+        out.putLong(last.at().value());
+        out.putString(last.folder());
+        out.putLong(runner);
+        out.putVarLong(busyUntilMillis);
+        return out.intoSlice();
+    }
+
+    static ScheduleState decode(ByteSlice value) {
+        ByteReader in = new ByteReader(value);
+        int version = in.getByte();
+        if (version != VERSION) {
+            throw new CorruptBytes("a backup schedule's state of version " + version);
+        }
+        return new ScheduleState(
+                in.getVarLong(),
+                new Taken(in.getLong(), new Timestamp(in.getLong()), in.getString()),
+                in.getLong(),
+                in.getVarLong());
+    }
+}

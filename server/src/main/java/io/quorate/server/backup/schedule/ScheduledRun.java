@@ -1,0 +1,163 @@
+package io.quorate.server.backup.schedule;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.server.backup.BackupLocation;
+import io.quorate.server.backup.BackupRotation;
+import io.quorate.server.backup.BackupRotation.Taken;
+import io.quorate.server.backup.Gateways;
+import io.quorate.server.backup.JobContext;
+import io.quorate.server.backup.Retention;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.BackupWire;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One turn of a schedule on this node, and the deletion of expired backups after it. It runs on platform threads,
+/// since compression and file writes would hold up the carriers that also run Raft.
+final class ScheduledRun {
+    static final String FINISHED = "quorate_server_backups_total";
+    static final String FAILURES = "quorate_server_backup_failures_total";
+
+    private static final Logger log = LoggerFactory.getLogger(ScheduledRun.class);
+    private static final int PARALLEL = 2;
+    private static final String WARNING = "warning: ";
+
+    private final Env env;
+    private final QuorateSql sql;
+    private final BackupSchedule schedule;
+    private final long id;
+    private final Cancellation cancellation = new Cancellation();
+    private final Promise<Boolean> succeeded = new Promise<>();
+    private volatile Taken newest;
+
+    /// @param id not 0
+    /// @param previous the schedule's last good backup
+    ScheduledRun(Env env, QuorateSql sql, BackupSchedule schedule, long id, Taken previous) {
+        this.env = env;
+        this.sql = sql;
+        this.schedule = schedule;
+        this.id = id;
+        newest = previous;
+    }
+
+    long id() {
+        return id;
+    }
+
+    /// The last good backup that this run knows. Final once [#succeeded] is done.
+    Taken newest() {
+        return newest;
+    }
+
+    Promise<Boolean> succeeded() {
+        return succeeded;
+    }
+
+    void start() {
+        env.tasks()
+                .startLoop(
+                        "scheduled-backup",
+                        () -> {
+                            try {
+                                env.tasks().attempt("scheduled-backup", this::run);
+                            } finally {
+                                if (!succeeded.isDone()) {
+                                    env.metrics().counter(FAILURES).increment();
+                                    succeeded.complete(false);
+                                }
+                            }
+                        });
+    }
+
+    /// The run fails at its next call to the cluster.
+    void cancel() {
+        cancellation.cancel("the scheduled backup was stopped");
+    }
+
+    private void run() {
+        JobContext context =
+                JobContext.of(
+                        new OwnNode(), env.tasks(), env.clock(), PARALLEL, ScheduledRun::report);
+        try (BackupLocation location = schedule.location().open()) {
+            BackupRotation rotation = new BackupRotation(context, location, env.random()::nextLong);
+            rotation.requireOwnLocation(this::isOwn, newest.folder());
+            rotation.turn(
+                    schedule.every(),
+                    schedule.fullEvery(),
+                    backup -> {
+                        newest = backup;
+                        env.metrics().counter(FINISHED).increment();
+                    });
+            Duration retain = schedule.retain();
+            if (retain != null) {
+                Retention.apply(location, retain, ScheduledRun::report);
+            }
+            succeeded.complete(true);
+        } catch (QuorateException failure) {
+            logFailure(failure.message(), failure.hint());
+        } catch (IOException | IllegalArgumentException failure) {
+            logFailure(failure.toString(), null);
+        }
+    }
+
+    private boolean isOwn(long backup) {
+        if (backup == newest.id()) {
+            return true;
+        }
+        requireRunning();
+        return cancellation.call(env, () -> sql.knowsBackup(backup));
+    }
+
+    /// Its error is not one after which a job repeats a call.
+    private void requireRunning() {
+        if (cancellation.isCancelled()) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_IN_USE, "the node is stopping, or another one has taken over");
+        }
+    }
+
+    private void logFailure(String reason, @Nullable String hint) {
+        log.warn(
+                "scheduled backup failed location=\"{}\" reason=\"{}\"",
+                schedule.name(),
+                hint == null ? reason : reason + ". " + hint);
+    }
+
+    private static void report(String line) {
+        if (line.startsWith(WARNING)) {
+            log.warn("scheduled backup: {}", line.substring(WARNING.length()));
+        } else {
+            log.info("scheduled backup: {}", line);
+        }
+    }
+
+    /// Calls this node directly, without a login or a connection slot.
+    private final class OwnNode implements Gateways, Gateways.Connection {
+        @Override
+        public int count() {
+            return 1;
+        }
+
+        @Override
+        public Gateways.Connection connect(int index) {
+            return this;
+        }
+
+        @Override
+        public ByteSlice call(ByteSlice request) {
+            requireRunning();
+            return cancellation.call(env, () -> BackupWire.serve(sql.backupService(), request));
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorate.server.backup.storage;
+
+import io.quorate.common.bytes.ByteSlice;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/// Folders of immutable files. Every call sees the effects of all calls that have returned, also in other processes.
+/// Thread-safe. Neither `toString`, which names the location, nor any error contains a credential.
+public interface BackupStorage extends Closeable {
+    String MANIFEST = "manifest";
+
+    /// The path or URL of a folder, for messages.
+    String pathOf(Folder folder);
+
+    /// Whether reading a file downloads it.
+    boolean isRemote();
+
+    /// Keeps other writers out, if the storage has locks. Writers must not rely on that.
+    Closeable lock() throws IOException;
+
+    /// In ascending order.
+    List<Folder> folders() throws IOException;
+
+    /// The size of each file, by its name.
+    Map<String, Long> sizes(Folder folder) throws IOException;
+
+    /// Throws [java.nio.file.NoSuchFileException] if the file is missing.
+    byte[] read(Folder folder, String file) throws IOException;
+
+    /// As [#read(Folder, String)], for a range. Returns fewer bytes only if the file ends earlier.
+    byte[] read(Folder folder, String file, long offset, int length) throws IOException;
+
+    /// Begins a folder after the existing ones, into which only the backup with this id writes.
+    Folder create(boolean isFull, long id) throws IOException;
+
+    /// Stores a new file of an unfinished folder.
+    void write(Folder folder, String file, ByteSlice bytes) throws IOException;
+
+    /// Stores the manifest and makes the folder durable and finished, atomically. It may be finished after a failure too.
+    Folder finish(Folder folder, ByteSlice manifest) throws IOException;
+
+    /// If this is interrupted, what is left is an unfinished folder.
+    void delete(Folder folder) throws IOException;
+}

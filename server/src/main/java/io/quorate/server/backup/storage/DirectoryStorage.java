@@ -1,0 +1,181 @@
+package io.quorate.server.backup.storage;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.MachineDisk;
+import io.quorate.common.env.PrivateFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Backups in a directory. A folder is written under a name that ends in `.partial`, and renamed once all of it is durable.
+public final class DirectoryStorage implements BackupStorage {
+    private final Path root;
+    private final MachineDisk disk;
+
+    public DirectoryStorage(Path root) {
+        this.root = root;
+        disk = new MachineDisk(root);
+    }
+
+    @Override
+    public String pathOf(Folder folder) {
+        return path(folder).toString();
+    }
+
+    @Override
+    public boolean isRemote() {
+        return false;
+    }
+
+    /// Also creates the directory, and deletes what interrupted backups left.
+    @Override
+    public Closeable lock() throws IOException {
+        Closeable lock = disk.lock("LOCK");
+        try {
+            for (Folder folder : folders()) {
+                if (!folder.isFinished()) {
+                    delete(folder);
+                }
+            }
+        } catch (IOException failure) {
+            lock.close();
+            throw failure;
+        }
+        return lock;
+    }
+
+    @Override
+    public List<Folder> folders() throws IOException {
+        if (Files.exists(root) && !Files.isDirectory(root)) {
+            throw new IOException(root + " is not a directory");
+        }
+        List<Folder> folders = new ArrayList<>();
+        for (Path child : children(root)) {
+            Folder folder = Folder.named(String.valueOf(child.getFileName()));
+            if (folder != null) {
+                folders.add(folder);
+            }
+        }
+        Collections.sort(folders);
+        return folders;
+    }
+
+    @Override
+    public Map<String, Long> sizes(Folder folder) throws IOException {
+        Map<String, Long> sizes = new TreeMap<>();
+        for (Path file : children(path(folder))) {
+            if (Files.exists(file)) {
+                sizes.put(String.valueOf(file.getFileName()), Files.size(file));
+            }
+        }
+        return sizes;
+    }
+
+    @Override
+    public byte[] read(Folder folder, String file) throws IOException {
+        return Files.readAllBytes(path(folder).resolve(file));
+    }
+
+    @Override
+    public byte[] read(Folder folder, String file, long offset, int length) throws IOException {
+        byte[] bytes = new byte[length];
+        ByteBuffer target = ByteBuffer.wrap(bytes);
+        try (FileChannel channel = FileChannel.open(path(folder).resolve(file))) {
+            while (target.hasRemaining()) {
+                if (channel.read(target, offset + target.position()) < 0) {
+                    return Arrays.copyOf(bytes, target.position());
+                }
+            }
+        }
+        return bytes;
+    }
+
+    /// Only its owner may read the folder: it holds all data and the password verifiers.
+    @Override
+    public Folder create(boolean isFull, long id) throws IOException {
+        Folder folder = Folder.after(folders(), isFull, Folder.PARTIAL);
+        PrivateFiles.createDirectory(path(folder));
+        return folder;
+    }
+
+    @Override
+    public void write(Folder folder, String file, ByteSlice bytes) throws IOException {
+        try (FileChannel channel =
+                FileChannel.open(
+                        path(folder).resolve(file),
+                        StandardOpenOption.CREATE_NEW,
+                        StandardOpenOption.WRITE)) {
+            ByteBuffer source = bytes.asByteBuffer();
+            while (source.hasRemaining()) {
+                channel.write(source);
+            }
+            channel.force(true);
+        }
+    }
+
+    @Override
+    public Folder finish(Folder folder, ByteSlice manifest) throws IOException {
+        String partial = folder.name();
+        String finished = partial.substring(0, partial.length() - Folder.PARTIAL.length());
+        try {
+            write(folder, MANIFEST, manifest);
+            disk.syncDirectory(partial);
+            disk.rename(partial, finished);
+        } catch (IOException failure) {
+            try {
+                delete(folder);
+            } catch (IOException left) {
+                failure.addSuppressed(left);
+            }
+            throw failure;
+        }
+        disk.syncDirectory("");
+        return new Folder(finished, folder.number(), true);
+    }
+
+    @Override
+    public void delete(Folder folder) throws IOException {
+        String name = folder.name();
+        if (folder.isFinished()) {
+            name += Folder.PARTIAL;
+            disk.rename(folder.name(), name);
+            disk.syncDirectory("");
+        }
+        Path path = root.resolve(name);
+        for (Path file : children(path)) {
+            Files.delete(file);
+        }
+        Files.delete(path);
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public String toString() {
+        return root.toString();
+    }
+
+    private Path path(Folder folder) {
+        return root.resolve(folder.name());
+    }
+
+    private static List<Path> children(Path directory) throws IOException {
+        List<Path> children = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            entries.forEach(children::add);
+        }
+        return children;
+    }
+}

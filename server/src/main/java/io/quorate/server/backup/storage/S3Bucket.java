@@ -1,0 +1,275 @@
+package io.quorate.server.backup.storage;
+
+import io.quorate.common.bytes.ByteSlice;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3Configuration;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Error;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/// The objects below an [S3Address], by keys relative to its prefix. Every request is idempotent and is retried.
+///
+/// The client contacts only the given endpoint: it reads no profile, and asks no metadata service for a region or
+/// for credentials.
+final class S3Bucket implements AutoCloseable {
+    private static final int ATTEMPTS_MAX = 8;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+
+    /// Ends a stalled upload, for which a socket has no timeout.
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(10);
+
+    private final S3Address address;
+    private final S3Credentials credentials;
+    private final int pageKeys;
+    private final S3Client client;
+
+    /// @param pageKeys the most keys that one request lists or deletes
+    S3Bucket(S3Address address, S3Credentials credentials, int pageKeys) {
+        this.address = address;
+        this.credentials = credentials;
+        this.pageKeys = pageKeys;
+        client = clientOf(address, credentials);
+    }
+
+    /// Uploads carry Content-MD5, since many S3-compatible servers refuse the newer trailing checksums.
+    private static S3Client clientOf(S3Address address, S3Credentials credentials) {
+        ProxyConfiguration jvmProxy =
+                ProxyConfiguration.builder()
+                        .useEnvironmentVariablesValues(false)
+                        .useSystemPropertyValues(false)
+                        .build();
+        return S3Client.builder()
+                .endpointOverride(address.endpoint())
+                .region(Region.of(address.region()))
+                .credentialsProvider(StaticCredentialsProvider.create(credentials.forClient()))
+                .defaultsMode(DefaultsMode.LEGACY)
+                .dualstackEnabled(false)
+                .fipsEnabled(false)
+                .disableS3ExpressSessionAuth(true)
+                .serviceConfiguration(
+                        S3Configuration.builder()
+                                .pathStyleAccessEnabled(address.isPathStyle())
+                                .chunkedEncodingEnabled(false)
+                                .build())
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .addPlugin(LegacyMd5Plugin.create())
+                .httpClientBuilder(
+                        UrlConnectionHttpClient.builder()
+                                .connectionTimeout(CONNECT_TIMEOUT)
+                                .socketTimeout(READ_TIMEOUT)
+                                .proxyConfiguration(jvmProxy))
+                .overrideConfiguration(
+                        ClientOverrideConfiguration.builder()
+                                .defaultProfileFile(ProfileFile.aggregator().build())
+                                .apiCallAttemptTimeout(ATTEMPT_TIMEOUT)
+                                .retryStrategy(
+                                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                                .maxAttempts(ATTEMPTS_MAX)
+                                                .circuitBreakerEnabled(false)
+                                                .build())
+                                .build())
+                .build();
+    }
+
+    /// The first parts of the keys that contain a slash, without it.
+    List<String> folders() throws IOException {
+        ListObjectsV2Request request = listing("").delimiter("/").build();
+        return call(
+                "list",
+                "",
+                () ->
+                        client.listObjectsV2Paginator(request).commonPrefixes().stream()
+                                .map(CommonPrefix::prefix)
+                                .map(key ->
+                                        key.substring(address.prefix().length(), key.length() - 1))
+                                .distinct()
+                                .toList());
+    }
+
+    /// The sizes of the objects whose keys start with `prefix`, by the rest of their keys.
+    Map<String, Long> sizes(String prefix) throws IOException {
+        ListObjectsV2Request request = listing(prefix).build();
+        int start = keyOf(prefix).length();
+        return call(
+                "list",
+                prefix,
+                () -> {
+                    Map<String, Long> sizes = new TreeMap<>();
+                    for (S3Object object : client.listObjectsV2Paginator(request).contents()) {
+                        sizes.put(object.key().substring(start), object.size());
+                    }
+                    return sizes;
+                });
+    }
+
+    /// Whether any key starts with `prefix`.
+    boolean hasAny(String prefix) throws IOException {
+        ListObjectsV2Request request = listing(prefix).build();
+        return call(
+                "list",
+                prefix,
+                () -> client.listObjectsV2Paginator(request).contents().iterator().hasNext());
+    }
+
+    boolean exists(String key) throws IOException {
+        try {
+            call(
+                    "read",
+                    key,
+                    () -> client.headObject(head -> head.bucket(address.bucket()).key(keyOf(key))));
+            return true;
+        } catch (NoSuchFileException _) {
+            return false;
+        }
+    }
+
+    /// @param range an HTTP range; null for the whole object
+    byte[] get(String key, @Nullable String range) throws IOException {
+        GetObjectRequest request =
+                GetObjectRequest.builder()
+                        .bucket(address.bucket())
+                        .key(keyOf(key))
+                        .range(range)
+                        .build();
+        return call("read", key, () -> client.getObject(request, S3Bucket::wholeBody));
+    }
+
+    /// A download that breaks off is retried, so that it is not taken for a damaged file.
+    private static byte[] wholeBody(GetObjectResponse response, AbortableInputStream body) {
+        byte[] bytes;
+        try {
+            bytes = body.readAllBytes();
+        } catch (IOException broken) {
+            throw RetryableException.create("the download broke off", broken);
+        }
+        Long expected = response.contentLength();
+        if (expected != null && bytes.length != expected) {
+            throw RetryableException.create("the download broke off");
+        }
+        return bytes;
+    }
+
+    /// The object appears whole or not at all.
+    void put(String key, ByteSlice value) throws IOException {
+        byte[] bytes = value.asReadOnlyArray();
+        PutObjectRequest request =
+                PutObjectRequest.builder()
+                        .bucket(address.bucket())
+                        .key(keyOf(key))
+                        .contentMD5(Md5Utils.md5AsBase64(bytes))
+                        .build();
+        RequestBody body =
+                RequestBody.fromContentProvider(
+                        ContentStreamProvider.fromByteArrayUnsafe(bytes),
+                        bytes.length,
+                        "application/octet-stream");
+        call("write", key, () -> client.putObject(request, body));
+    }
+
+    /// A missing object is no error.
+    void delete(List<String> keys) throws IOException {
+        for (int from = 0; from < keys.size(); from += pageKeys) {
+            List<ObjectIdentifier> batch =
+                    keys.subList(from, Math.min(keys.size(), from + pageKeys)).stream()
+                            .map(key -> ObjectIdentifier.builder().key(keyOf(key)).build())
+                            .toList();
+            DeleteObjectsRequest request =
+                    DeleteObjectsRequest.builder()
+                            .bucket(address.bucket())
+                            .delete(delete -> delete.objects(batch).quiet(true))
+                            .build();
+            List<S3Error> errors =
+                    call("delete", keys.get(from), () -> client.deleteObjects(request)).errors();
+            for (S3Error error : errors) {
+                if (!"NoSuchKey".equals(error.code())) {
+                    throw failure(
+                            "delete",
+                            "s3://" + address.bucket() + "/" + error.key(),
+                            error.code() + ": " + error.message());
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    private ListObjectsV2Request.Builder listing(String prefix) {
+        return ListObjectsV2Request.builder()
+                .bucket(address.bucket())
+                .prefix(keyOf(prefix))
+                .maxKeys(pageKeys);
+    }
+
+    private String keyOf(String key) {
+        return address.prefix() + key;
+    }
+
+    @SuppressWarnings("UnusedException") // A logged cause would show the unredacted message.
+    private <T> T call(String verb, String key, Supplier<T> request) throws IOException {
+        try {
+            return request.get();
+        } catch (NoSuchKeyException _) {
+            throw new NoSuchFileException(address + key);
+        } catch (S3Exception refused) {
+            AwsErrorDetails details = refused.awsErrorDetails();
+            String reason = "HTTP " + refused.statusCode();
+            if (details != null && details.errorCode() != null) {
+                reason += " " + details.errorCode() + ": " + details.errorMessage();
+            }
+            throw failure(verb, address + key, reason);
+        } catch (SdkException failed) {
+            throw failure(verb, address + key, String.valueOf(failed.getMessage()));
+        }
+    }
+
+    private IOException failure(String verb, String url, String reason) {
+        return new IOException(
+                "cannot "
+                        + verb
+                        + " "
+                        + url
+                        + " at "
+                        + address.endpoint()
+                        + ": "
+                        + credentials.redact(reason));
+    }
+}

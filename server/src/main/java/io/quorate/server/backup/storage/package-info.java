@@ -1,0 +1,5 @@
+/// Where backups are kept: a directory, or a prefix in an S3 bucket. It stores folders of files and does not interpret them.
+@NullMarked
+package io.quorate.server.backup.storage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,364 @@
+package io.quorate.tests.cluster.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.server.backup.BackupJob;
+import io.quorate.server.backup.BackupLocation;
+import io.quorate.server.backup.JdbcGateways;
+import io.quorate.server.backup.JobContext;
+import io.quorate.server.backup.RestoreJob;
+import io.quorate.server.backup.Retention;
+import io.quorate.server.backup.encryption.BackupKeys;
+import io.quorate.server.backup.storage.Folder;
+import io.quorate.server.backup.storage.S3Address;
+import io.quorate.server.backup.storage.S3Credentials;
+import io.quorate.server.backup.storage.S3Storage;
+import io.quorate.server.cli.QuorateCommand;
+import io.quorate.server.node.LocalCluster;
+import io.quorate.server.node.NodeFaults;
+import io.quorate.tests.cluster.Await;
+import io.quorate.tests.cluster.GrowingCluster;
+import io.quorate.tests.cluster.Sql;
+import io.quorate.tools.bank.FreePorts;
+import io.quorate.tools.bank.NodeProcesses;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Skipped without SeaweedFS.
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+final class S3BackupTest {
+    private static final String KEY = "5c".repeat(32);
+    private static final String FILL =
+            """
+            CREATE TABLE t (k INT PRIMARY KEY, v TEXT);
+            INSERT INTO t SELECT n, md5(n::text) || md5(n || 'a') FROM generate_series(1, 20000) n\
+            """;
+    private static final String DIGEST = "SELECT sum(hashtext(k || v)) FROM t";
+    private static final Map<String, String> CREDENTIALS =
+            Map.of(
+                    "AWS_ACCESS_KEY_ID", SeaweedServer.KEY_ID,
+                    "AWS_SECRET_ACCESS_KEY", SeaweedServer.SECRET);
+
+    private static SeaweedServer server;
+
+    @TempDir private Path directory;
+    private FaultyProxy proxy;
+    private String prefix;
+
+    @BeforeAll
+    static void startServer(@TempDir Path data) throws IOException {
+        assumeTrue(SeaweedServer.program().isPresent(), "SeaweedFS is installed");
+        System.setProperty("aws.disableEc2Metadata", "true");
+        server = new SeaweedServer(SeaweedServer.program().orElseThrow(), data);
+    }
+
+    @AfterAll
+    static void stopServer() {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    @BeforeEach
+    void startProxy() throws IOException {
+        proxy = new FaultyProxy(server.port());
+        prefix = "tests/" + directory.getFileName();
+        Files.writeString(directory.resolve("key"), KEY + "\n");
+        Files.write(
+                directory.resolve("credentials"),
+                CREDENTIALS.entrySet().stream().map(Object::toString).toList());
+    }
+
+    @AfterEach
+    void stopProxy() throws IOException {
+        proxy.close();
+    }
+
+    @Test
+    void brokenTransfersAreRepeatedAndAKilledBackupIsCleanedUp() throws Exception {
+        List<Long> digest;
+        try (LocalCluster source = start("source")) {
+            String url = listen(source);
+            Sql.execute(url, FILL);
+            proxy.uploadsToCut.set(3);
+            assertThat(command("backup", "--url", url))
+                    .contains("s3://backups/" + prefix + "/000001-full-");
+            assertThat(proxy.uploadsToCut).hasValue(0);
+
+            Sql.execute(url, "UPDATE t SET v = 'changed' WHERE k % 7 = 0");
+            proxy.holdsManifests.set(true);
+            Process killed = launch(arguments("backup", location(), "--incremental", "--url", url));
+            try {
+                Await.until("the manifest is sent", () -> proxy.manifestsHeld.get() > 0);
+            } finally {
+                killed.destroyForcibly().waitFor();
+            }
+            proxy.holdsManifests.set(false);
+            assertThat(server.keys(prefix + "/000002-")).isNotEmpty();
+            assertThat(failure(arguments("restore", location(), "--check")))
+                    .contains("is incomplete", "The backups cover");
+
+            Sql.execute(url, "DELETE FROM t WHERE k % 11 = 0");
+            proxy.downloadedBytes.set(0);
+            assertThat(command("backup", "--incremental", "--retain", "1d", "--url", url))
+                    .contains("000003-incremental-");
+            assertThat(proxy.downloadedBytes).hasValueLessThan(100_000);
+            assertThat(server.keys(prefix + "/000002-")).isEmpty();
+            digest = Sql.longs(url, DIGEST);
+        }
+        try (LocalCluster target = start("target")) {
+            String url = listen(target);
+            proxy.downloadsToCut.set(3);
+            command("restore", "--url", url);
+            assertThat(proxy.downloadsToCut).hasValue(0);
+            assertThat(Sql.longs(url, DIGEST)).isEqualTo(digest);
+        }
+        assertACopyInADirectoryIsIntact();
+    }
+
+    private void assertACopyInADirectoryIsIntact() throws IOException {
+        Path copy = directory.resolve("copy");
+        for (String key : server.keys(prefix + "/")) {
+            Path file = copy.resolve(key.substring(prefix.length() + 1));
+            Files.createDirectories(file.getParent());
+            server.client()
+                    .getObject(request -> request.bucket(SeaweedServer.BUCKET).key(key), file);
+        }
+        assertThat(
+                        GrowingCluster.command(
+                                "restore",
+                                copy.toString(),
+                                "--check",
+                                "--backup-key-file",
+                                file("key")))
+                .containsPattern("000003-incremental-\\w+ is intact");
+    }
+
+    @Test
+    void listingsAndDeletionsGoOnOverManyPages() throws IOException {
+        try (S3Storage storage = storage(2, CREDENTIALS)) {
+            List<Folder> expected = new ArrayList<>();
+            for (int count = 0; count < 7; count++) {
+                Folder folder = storage.create(count % 3 == 0, count);
+                for (int file = 0; file < 5; file++) {
+                    storage.write(folder, file + ".data", ByteSlice.utf8("x".repeat(file + 1)));
+                }
+                expected.add(count == 4 ? folder : storage.finish(folder, ByteSlice.utf8("done")));
+            }
+            assertThat(storage.folders())
+                    .isEqualTo(expected)
+                    .map(Folder::number)
+                    .containsExactly(1, 2, 3, 4, 5, 6, 7);
+            Folder last = expected.removeLast();
+            assertThat(storage.sizes(last)).hasSize(6).containsEntry("4.data", 5L);
+            assertThat(storage.read(last, "manifest", 1, 2)).asString().isEqualTo("on");
+            assertThatThrownBy(() -> storage.read(last, "none"))
+                    .isInstanceOf(NoSuchFileException.class);
+            storage.delete(last);
+            assertThat(server.keys(prefix + "/")).hasSize(6 * 6 - 1);
+            assertThat(storage.folders()).isEqualTo(expected);
+        }
+        try (S3Storage storage = storage(1_000, CREDENTIALS)) {
+            Folder large = storage.create(true, 1);
+            for (int file = 0; file < 1_010; file++) {
+                storage.write(large, file + ".data", ByteSlice.utf8("x"));
+            }
+            assertThat(storage.sizes(large)).hasSize(1_010);
+            storage.delete(large);
+            assertThat(server.keys(prefix + "/" + large.name())).isEmpty();
+        }
+    }
+
+    @Test
+    void anOvertakenBackupFailsAndExpiredOnesAreDeleted() throws Exception {
+        try (LocalCluster source = start("source");
+                BackupLocation location =
+                        new BackupLocation(storage(2, CREDENTIALS), BackupKeys.NONE)) {
+            String url = listen(source);
+            Sql.execute(url, "CREATE TABLE t AS SELECT 1");
+            Runnable other = () -> backUp(url, location, 3, _ -> {});
+            assertThatThrownBy(() -> backUp(url, location, 5, _ -> other.run()))
+                    .hasMessageContaining("finished while this one ran");
+            assertThat(server.keys(prefix + "/"))
+                    .isNotEmpty()
+                    .allMatch(key -> key.contains("/000001-full-0000000000000003/"));
+
+            backUp(url, location, 7, _ -> {});
+            backUp(url, location, 9, _ -> {});
+            Retention.apply(location, Duration.ofMillis(1), _ -> {});
+            assertThat(server.keys(prefix + "/000001-")).isEmpty();
+            RestoreJob restore = new RestoreJob(context(url, _ -> {}), location);
+            restore.check(null);
+
+            String lost = server.keys(prefix + "/000003-").getFirst();
+            server.client().deleteObject(request -> request.bucket(SeaweedServer.BUCKET).key(lost));
+            assertThatThrownBy(() -> restore.check(null))
+                    .hasMessageEndingWith(lost + " is missing");
+            assertThatThrownBy(() ->
+                            new BackupJob(context(url, _ -> {}), location, 11)
+                                    .run(true, Duration.ZERO))
+                    .hasMessageEndingWith(lost + " is missing");
+        }
+    }
+
+    @Test
+    void refusedCredentialsAreNotRepeated() {
+        Map<String, String> wrong =
+                Map.of(
+                        "AWS_ACCESS_KEY_ID",
+                        SeaweedServer.KEY_ID,
+                        "AWS_SECRET_ACCESS_KEY",
+                        "hunter2");
+        try (S3Storage storage = storage(2, wrong)) {
+            assertThatThrownBy(storage::folders)
+                    .hasMessageContainingAll("cannot list s3://backups/" + prefix, "HTTP 403")
+                    .hasMessageNotContainingAny("hunter2", SeaweedServer.KEY_ID)
+                    .hasNoCause();
+        }
+    }
+
+    @Test
+    void aNodeBacksUpOnItsScheduleAndLogsNoSecret() throws Exception {
+        int port = FreePorts.take(1).getFirst();
+        String url = "jdbc:postgresql://127.0.0.1:" + port + "/quorate?user=quorate";
+        List<String> arguments =
+                arguments(
+                        "start",
+                        "--nodes=1",
+                        "--no-http",
+                        "--pg-port=" + port,
+                        "--data",
+                        file("data"),
+                        "--backup-to",
+                        location());
+        // The credentials come from the environment here.
+        arguments.removeIf(word -> word.startsWith("--s3-credentials-file"));
+        Process node = launch(arguments);
+        try {
+            Await.until(
+                    "a backup is taken", () -> metric(url, "backups_total").equals(List.of(1L)));
+            assertThat(metric(url, "backup_failures_total")).containsExactly(0L);
+            assertThat(metric(url, "backup_age_seconds")).hasSize(1);
+            node.destroy();
+            Await.until("the node stops", () -> !node.isAlive());
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
+        assertThat(command("restore", "--check")).containsPattern("000001-full-\\w+ is intact");
+        assertThat(Files.readString(directory.resolve("log")))
+                .contains("is complete", "node stopped")
+                .doesNotContain(KEY, SeaweedServer.KEY_ID, SeaweedServer.SECRET, "ERROR");
+    }
+
+    private static List<Long> metric(String url, String name) throws SQLException {
+        return Sql.longs(
+                url,
+                "SELECT value FROM quorate_internal.metrics WHERE name = 'quorate_server_"
+                        + name
+                        + "'");
+    }
+
+    /// @param whenBegun runs once the backup has its folder and timestamp
+    private static void backUp(
+            String url, BackupLocation location, long id, Consumer<String> whenBegun) {
+        Consumer<String> output =
+                line -> {
+                    if (line.startsWith("full backup at")) {
+                        whenBegun.accept(line);
+                    }
+                };
+        try {
+            new BackupJob(context(url, output), location, id).run(false, Duration.ofHours(1));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private static JobContext context(String url, Consumer<String> output) {
+        return JobContext.standard(new JdbcGateways(List.of(url)), 2, output);
+    }
+
+    private S3Storage storage(int pageKeys, Map<String, String> credentials) {
+        return new S3Storage(
+                S3Address.parse(location(), proxy.endpoint(), SeaweedServer.REGION, true),
+                S3Credentials.of(credentials),
+                pageKeys);
+    }
+
+    private String location() {
+        return "s3://" + SeaweedServer.BUCKET + "/" + prefix;
+    }
+
+    private String file(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    private List<String> arguments(String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        arguments.add("--s3-endpoint=" + proxy.endpoint());
+        arguments.add("--s3-region=" + SeaweedServer.REGION);
+        arguments.add("--s3-credentials-file=" + file("credentials"));
+        arguments.add("--backup-key-file=" + file("key"));
+        return arguments;
+    }
+
+    private String command(String... words) {
+        List<String> arguments = arguments(words);
+        arguments.add(location());
+        return GrowingCluster.command(arguments.toArray(String[]::new));
+    }
+
+    private String failure(List<String> arguments) throws IOException, InterruptedException {
+        assertThat(launch(arguments).waitFor()).isOne();
+        return Files.readString(directory.resolve("log"));
+    }
+
+    private Process launch(List<String> arguments) throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                        NodeProcesses.commandLine(QuorateCommand.class.getName(), arguments));
+        builder.environment().keySet().removeIf(name -> name.matches("(AWS|QUORATE)_.*"));
+        builder.environment().putAll(CREDENTIALS);
+        builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
+        builder.environment().put("QUORATE_LOG", "debug");
+        return builder.redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log").toFile())
+                .start();
+    }
+
+    private LocalCluster start(String name) {
+        return LocalCluster.start(
+                1,
+                directory.resolve(name),
+                1,
+                NodeFaults.NONE,
+                (node, reason, cause) -> {
+                    throw new AssertionError(node + " halted: " + reason, cause);
+                });
+    }
+
+    private static String listen(LocalCluster cluster) {
+        return "jdbc:postgresql://127.0.0.1:"
+                + cluster.listen("127.0.0.1", 0, false).getFirst()
+                + "/quorate?user=quorate";
+    }
+}

@@ -1,0 +1,2 @@
+/// Backups to a real S3 server on loopback.
+package io.quorate.tests.cluster.backup;
