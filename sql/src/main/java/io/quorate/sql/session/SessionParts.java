@@ -79,8 +79,9 @@ final class SessionParts implements AutoCloseable {
                 transactions.newestSchema().database().settings().forEach(settings::start);
                 login.role().settingsIn(0).forEach(settings::start);
                 login.role().settingsIn(login.database()).forEach(settings::start);
+                // A delegate's values were authorized at its gateway.
+                startSettings.forEach(settings::authorize);
             }
-            startSettings.forEach(settings::authorize);
             startSettings.forEach(settings::start);
         } catch (RuntimeException refused) {
             release();

@@ -9,6 +9,7 @@ import io.quorate.region.api.RegionClient;
 import io.quorate.sql.exec.distributed.StagedQuery.Share;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Stages;
+import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.RowSource;
@@ -92,6 +93,11 @@ public final class ClusterStages implements Stages {
     @Override
     public @Nullable RowSource run(
             PlanNode.Staged part, Gateway gateway, ExecutionContext context) {
+        long fileBytesMax = context.workspace().fileQuota().bytesMax();
+        if (fileBytesMax != FileQuota.UNLIMITED
+                && env.clusterVersion() < StageWire.FILE_LIMIT_CLUSTER_VERSION) {
+            return null;
+        }
         int tasks = TableShares.TASKS_PER_NODE * nodes.all().size();
         List<Stage> stages = StageCutter.cut(part.input(), tasks, gateway::fragment);
         if (stages == null) {
@@ -110,7 +116,8 @@ public final class ClusterStages implements Stages {
                         nodes,
                         plans,
                         context.transaction().readTimestamp(),
-                        context.workspace().quotaBytes())) {
+                        context.workspace().quotaBytes(),
+                        fileBytesMax)) {
             RowSource rows =
                     giveAll(query, stages, plans, gateway, context, given)
                             ? collect(query, context)
@@ -162,7 +169,12 @@ public final class ClusterStages implements Stages {
 
     private ShuffleOutput rowsOf(
             Stage stage, int parts, Gateway gateway, ExecutionContext context) {
-        Workspace workspace = new Workspace(memory, files, context.workspace().quotaBytes());
+        Workspace workspace =
+                new Workspace(
+                        memory,
+                        files,
+                        context.workspace().quotaBytes(),
+                        context.workspace().fileQuota());
         boolean isWhole = false;
         try (RowSource rows = gateway.rows(stage.plan())) {
             ShuffleOutput output = new ShuffleOutput(workspace.spillable(), parts);

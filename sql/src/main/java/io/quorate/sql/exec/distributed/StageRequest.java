@@ -24,6 +24,7 @@ sealed interface StageRequest {
     /// @param part of each of these outputs
     /// @param parts of this task's own output
     /// @param memoryBytes what it may hold before it goes on from disk
+    /// @param fileBytesMax `temp_file_limit`; -1 for none, which is the only value before cluster version 3
     record Assignment(
             ByteSlice stage,
             Timestamp snapshot,
@@ -31,7 +32,8 @@ sealed interface StageRequest {
             List<List<Output>> inputs,
             int part,
             int parts,
-            long memoryBytes) {}
+            long memoryBytes,
+            long fileBytesMax) {}
 
     /// Give rows of a part of a task's output, from a block on.
     record Fetch(TaskId task, int part, int block) implements StageRequest {

@@ -12,6 +12,7 @@ import io.quorate.sql.exec.distributed.StageRequest.Assignment;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.GivenRows;
 import io.quorate.sql.exec.runtime.JoinKeys;
+import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.exec.spill.ShuffleOutput;
@@ -60,7 +61,11 @@ final class StageTask {
 
     Result run() {
         Workspace workspace =
-                new Workspace(around.memory(), around.files(), assignment.memoryBytes());
+                new Workspace(
+                        around.memory(),
+                        around.files(),
+                        assignment.memoryBytes(),
+                        new FileQuota(assignment.fileBytesMax()));
         ShuffleOutput output = null;
         try {
             ShuffleOutput rows = new ShuffleOutput(workspace.spillable(), assignment.parts());

@@ -9,6 +9,7 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.exec.distributed.StageRequest.Assignment;
+import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,9 @@ final class StageWire {
     static final Service<StageRequest, StageReply> SERVICE =
             new Service<>("stages", new Requests(), new Replies());
 
+    /// From this cluster version on a task can be given a limit on its files.
+    static final int FILE_LIMIT_CLUSTER_VERSION = 3;
+
     private static final int VERSION = 1;
 
     private StageWire() {}
@@ -30,9 +34,13 @@ final class StageWire {
             out.putByte(VERSION);
             switch (request) {
                 case StageRequest.Run(TaskId task, Assignment assignment) -> {
-                    out.putByte(1);
+                    boolean isLimited = assignment.fileBytesMax() != FileQuota.UNLIMITED;
+                    out.putByte(isLimited ? 5 : 1);
                     writeTask(task, out);
                     writeAssignment(assignment, out);
+                    if (isLimited) {
+                        out.putVarLong(assignment.fileBytesMax());
+                    }
                 }
                 case StageRequest.Fetch(TaskId task, int part, int block) -> {
                     out.putByte(2);
@@ -56,7 +64,7 @@ final class StageWire {
             expectVersion(in);
             int type = in.getByte();
             return switch (type) {
-                case 1 -> new StageRequest.Run(readTask(in), readAssignment(in));
+                case 1, 5 -> new StageRequest.Run(readTask(in), readAssignment(in, type == 5));
                 case 2 -> new StageRequest.Fetch(readTask(in), in.getVarInt(), in.getVarInt());
                 case 3 -> new StageRequest.Keep(in.getLong());
                 case 4 -> new StageRequest.Forget(in.getLong());
@@ -129,7 +137,7 @@ final class StageWire {
         out.putVarLong(assignment.memoryBytes());
     }
 
-    private static Assignment readAssignment(ByteReader in) {
+    private static Assignment readAssignment(ByteReader in, boolean isLimited) {
         return new Assignment(
                 in.getBytes(),
                 new Timestamp(in.getLong()),
@@ -137,7 +145,8 @@ final class StageWire {
                 readAll(in, outputs -> readAll(outputs, StageWire::readOutput)),
                 in.getVarInt(),
                 in.getVarInt(),
-                in.getVarLong());
+                in.getVarLong(),
+                isLimited ? in.getVarLong() : FileQuota.UNLIMITED);
     }
 
     private static void writeTask(TaskId task, ByteWriter out) {

@@ -47,6 +47,7 @@ final class StagedQuery implements AutoCloseable {
     private final long number;
     private final Timestamp snapshot;
     private final long memoryBytes;
+    private final long fileBytesMax;
     private final List<List<Task>> tasks = new ArrayList<>();
 
     /// Those whose outputs no stage reads.
@@ -118,14 +119,21 @@ final class StagedQuery implements AutoCloseable {
     }
 
     /// @param plans of the stages, each behind its inputs
-    /// @param memoryBytes for each task
-    StagedQuery(Env env, StageNodes nodes, List<Plan> plans, Timestamp snapshot, long memoryBytes) {
+    /// @param memoryBytes for each task, like `fileBytesMax`
+    StagedQuery(
+            Env env,
+            StageNodes nodes,
+            List<Plan> plans,
+            Timestamp snapshot,
+            long memoryBytes,
+            long fileBytesMax) {
         this.env = env;
         this.nodes = nodes;
         this.doubtful.addAll(nodes.silent());
         this.number = env.random().nextLong();
         this.snapshot = snapshot;
         this.memoryBytes = memoryBytes;
+        this.fileBytesMax = fileBytesMax;
         for (Plan plan : plans) {
             List<Task> ofStage = new ArrayList<>();
             for (Share share : plan.shares()) {
@@ -321,7 +329,8 @@ final class StagedQuery implements AutoCloseable {
                         inputs,
                         task.number,
                         task.parts,
-                        memoryBytes);
+                        memoryBytes,
+                        fileBytesMax);
         StageRequest request = new StageRequest.Run(id, assignment);
         for (int unanswered = 0; unanswered < UNANSWERED_MAX && !over.isDone(); ) {
             CallResult<StageReply> result =

@@ -40,6 +40,10 @@ final class RowFile implements AutoCloseable {
     private boolean wasOpened;
     private long position;
     private long roomUntil;
+
+    /// What counts against the [FileQuota].
+    private long chargedBytes;
+
     private long rows;
 
     /// Where each block begins, and which row it begins with; then the ends of both.
@@ -119,6 +123,8 @@ final class RowFile implements AutoCloseable {
             files.wantRoom(ROOM_BYTES);
             roomUntil = position + ROOM_BYTES;
         }
+        account.workspace().fileQuota().take(out.length());
+        chargedBytes += out.length();
         DiskFile target = opened();
         try {
             target.write(ByteBuffer.wrap(out.backingArray(), 0, out.length()), position);
@@ -260,6 +266,8 @@ final class RowFile implements AutoCloseable {
     @Override
     public void close() {
         account.closed(this);
+        account.workspace().fileQuota().release(chargedBytes);
+        chargedBytes = 0;
         if (block != null) {
             block = null;
             account.release(blockBytes);

@@ -27,14 +27,21 @@ public final class Workspace implements AutoCloseable {
     private final NodeMemory node;
     private final TemporaryFiles files;
     private final long quotaBytes;
+    private final FileQuota fileQuota;
     private final long spillableBytesMax;
     private final long fixedBytesMax;
     private final Set<Account> accounts = new LinkedHashSet<>();
     private long spillableBytes;
     private long fixedBytes;
 
-    /// @param quotaBytes `work_mem`
+    /// Without a limit on its files.
     public Workspace(NodeMemory node, TemporaryFiles files, long quotaBytes) {
+        this(node, files, quotaBytes, new FileQuota(FileQuota.UNLIMITED));
+    }
+
+    /// @param quotaBytes `work_mem`
+    public Workspace(NodeMemory node, TemporaryFiles files, long quotaBytes, FileQuota fileQuota) {
+        this.fileQuota = fileQuota;
         this.node = node;
         this.files = files;
         this.quotaBytes = quotaBytes;
@@ -144,6 +151,10 @@ public final class Workspace implements AutoCloseable {
     /// What it was made with.
     public long quotaBytes() {
         return quotaBytes;
+    }
+
+    public FileQuota fileQuota() {
+        return fileQuota;
     }
 
     TemporaryFiles files() {

@@ -1,9 +1,11 @@
 package io.quorate.sql.session.service;
 
+import io.quorate.sql.exec.spill.FileQuota;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.setting.StatementSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,6 +19,7 @@ public final class Workspaces {
     private final TemporaryFiles files;
     private final Settings settings;
     private final Deque<Workspace> open = new ArrayDeque<>();
+    private final FileQuota fileQuota = new FileQuota(FileQuota.UNLIMITED);
     private @Nullable Workspace shared;
 
     public Workspaces(NodeMemory memory, TemporaryFiles files, Settings settings) {
@@ -27,8 +30,13 @@ public final class Workspaces {
 
     /// A new one, with the quota of this moment. Give it back to [#close].
     public Workspace open() {
-        long quotaBytes = settings.forStatements().workBytes();
-        Workspace workspace = new Workspace(memory, files, quotaBytes);
+        StatementSettings now = settings.forStatements();
+        Workspace workspace =
+                new Workspace(
+                        memory,
+                        files,
+                        now.workBytes(),
+                        fileQuota.withLimit(now.temporaryFileBytesMax()));
         open.add(workspace);
         return workspace;
     }

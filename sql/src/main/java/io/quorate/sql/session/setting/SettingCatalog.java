@@ -25,6 +25,7 @@ import java.util.TreeMap;
 final class SettingCatalog {
     static final NumberRule TIMEOUT = new NumberRule(true, "ms", 0, 0x1p63);
     static final NumberRule WORK_MEMORY = new NumberRule(true, "kB", 64, Integer.MAX_VALUE);
+    static final NumberRule FILE_LIMIT = new NumberRule(true, "kB", -1, Integer.MAX_VALUE);
 
     /// Well below the time for which old versions are kept.
     static final NumberRule STALENESS = new NumberRule(true, "ms", 0, 300_000);
@@ -103,6 +104,7 @@ final class SettingCatalog {
         applied("search_path", "\"$user\", public", TEXT);
         applied("statement_forwarding", "on", bool());
         applied("statement_timeout", "0", TIMEOUT);
+        applied(Settings.TEMP_FILE_LIMIT, "-1", FILE_LIMIT);
         applied("TimeZone", "UTC", input -> Zones.setting(input.value()));
         applied("transaction_deferrable", "off", bool());
         applied("transaction_isolation", "read committed", SettingCatalog::isolation);

@@ -34,6 +34,7 @@ public final class Settings {
             List.of("transaction_isolation", "transaction_read_only", "transaction_deferrable");
 
     static final String REPLICATION_ROLE = "session_replication_role";
+    static final String TEMP_FILE_LIMIT = "temp_file_limit";
 
     /// Settings that concern the connection or its waits. A delegate has values of its own.
     private static final Set<String> OF_GATEWAY =
@@ -135,13 +136,30 @@ public final class Settings {
 
     /// Throws unless the current role may choose this value. Stored defaults need no check, since a role that may has stored them.
     public void authorize(String name, String value) {
+        authorizeReset(name);
         if (key(name).equals(REPLICATION_ROLE)
                 && !value.equalsIgnoreCase("origin")
                 && !isSuperuser.getAsBoolean()) {
-            throw new QuorateException(
-                    ErrorCode.INSUFFICIENT_PRIVILEGE,
-                    "permission denied to set parameter \"" + REPLICATION_ROLE + "\"");
+            throw denied(name);
         }
+    }
+
+    /// Throws unless the current role [may reset][#mayReset] the setting.
+    public void authorizeReset(String name) {
+        if (!mayReset(name)) {
+            throw denied(name);
+        }
+    }
+
+    /// False for a limit that a superuser imposes on the current role.
+    public boolean mayReset(String name) {
+        return !key(name).equals(TEMP_FILE_LIMIT) || isSuperuser.getAsBoolean();
+    }
+
+    private static QuorateException denied(String name) {
+        return new QuorateException(
+                ErrorCode.INSUFFICIENT_PRIVILEGE,
+                "permission denied to set parameter \"" + key(name) + "\"");
     }
 
     /// Changes a read-only setting that tells of the session's state.
@@ -215,6 +233,8 @@ public final class Settings {
         String key = key(name);
         if (value != null) {
             authorize(name, value);
+        } else {
+            authorizeReset(name);
         }
         String accepted = value == null ? resetValue(key) : accept(definition, value);
         if (value != null && key.equals(Configuration.DEFAULT_SETTING)) {

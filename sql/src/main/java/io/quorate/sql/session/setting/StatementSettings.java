@@ -13,6 +13,7 @@ public record StatementSettings(
         long idleSessionMillis,
         long idleTransactionMillis,
         long workBytes,
+        long temporaryFileBytesMax,
         String planCacheMode,
         LockMode lockMode,
         Isolation isolation,
@@ -40,6 +41,7 @@ public record StatementSettings(
                 millis(value.apply("idle_session_timeout")),
                 millis(value.apply("idle_in_transaction_session_timeout")),
                 SettingCatalog.WORK_MEMORY.amount(value.apply("work_mem")) * 1024,
+                fileBytes(value.apply(Settings.TEMP_FILE_LIMIT)),
                 value.apply("plan_cache_mode"),
                 value.apply("transaction_mode").equals("optimistic")
                         ? LockMode.OPTIMISTIC
@@ -54,6 +56,11 @@ public record StatementSettings(
                 ReadConsistency.valueOf(value.apply("read_consistency").toUpperCase(Locale.ROOT)),
                 SettingCatalog.STALENESS.amount(value.apply("max_staleness")),
                 value.apply("statement_forwarding").equals("on"));
+    }
+
+    /// -1 for no limit.
+    private static long fileBytes(String limit) {
+        return limit.equals("-1") ? -1 : SettingCatalog.FILE_LIMIT.amount(limit) * 1024;
     }
 
     private static long millis(String timeout) {

@@ -71,8 +71,9 @@ final class SettingStatements {
         } else if (value != null) {
             changed.put(settings.displayName(name), settings.checkDefault(name, value));
         } else if (name.equals("all")) {
-            changed.clear();
+            changed.keySet().removeIf(settings::mayReset);
         } else {
+            settings.authorizeReset(name);
             changed.remove(settings.displayName(name));
         }
         return changed;

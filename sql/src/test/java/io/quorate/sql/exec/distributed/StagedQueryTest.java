@@ -94,7 +94,7 @@ class StagedQueryTest {
                 env,
                 () -> {
                     try (StagedQuery query =
-                            new StagedQuery(env, nodes, plans, Timestamp.ZERO, 1)) {
+                            new StagedQuery(env, nodes, plans, Timestamp.ZERO, 1, -1)) {
                         return query.start().await();
                     }
                 });

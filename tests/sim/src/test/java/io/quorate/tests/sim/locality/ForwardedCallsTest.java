@@ -174,6 +174,19 @@ class ForwardedCallsTest {
     }
 
     @Test
+    void aRoleUnderATemporaryFileLimitIsForwardedAndLimited() {
+        String function =
+                define(
+                        "RETURN (SELECT md5(i::text) FROM generate_series(1, 3000) i ORDER BY 1 OFFSET 2999)",
+                        "");
+        shop.ask("SET temp_file_limit = 1");
+        shop.ask("SET work_mem = 64");
+        shop.ask("SET ROLE clerk");
+        warm(function);
+        assertThat(shop.failureOf(call(function, 1))).isEqualTo("53400");
+    }
+
+    @Test
     void aSetClauseLeavesNoSettingForOtherSessions() {
         String function = define("NULL", "SET app.mark = 'inside'");
         for (int run = 0; run < 5; run++) {
