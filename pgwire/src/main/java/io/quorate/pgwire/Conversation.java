@@ -36,6 +36,7 @@ final class Conversation {
 
     private final Clock clock;
     private final BooleanSupplier shuttingDown;
+    private final ConnectionDrain drain;
     private final Portals portals;
     private final CopyFlow copies;
     private final MessagePipeline pipeline;
@@ -53,7 +54,9 @@ final class Conversation {
             ReplyWriter reply,
             RowDescriptions descriptions,
             Map<String, String> reported,
-            BooleanSupplier shuttingDown) {
+            BooleanSupplier shuttingDown,
+            ConnectionDrain drain) {
+        this.drain = drain;
         this.clock = clock;
         this.shuttingDown = shuttingDown;
         this.session = session;
@@ -69,8 +72,8 @@ final class Conversation {
         }
     }
 
-    /// Waits for the client's next message, and sends notifications meanwhile. Throws when an idle timeout expires,
-    /// which ends the connection.
+    /// Waits for the client's next message, and sends notifications meanwhile. Throws when an idle timeout expires or
+    /// a drain ends the connection.
     FrontendMessage awaitMessage() {
         if (!idle) {
             return io.next();
@@ -80,7 +83,7 @@ final class Conversation {
                 timeoutMillis == 0 ? ConnectionIo.FOREVER_NANOS : timeoutMillis * 1_000_000;
         long startNanos = timeoutMillis == 0 ? 0 : clock.nanos();
         for (long leftNanos = timeoutNanos; leftNanos > 0; ) {
-            FrontendMessage message = io.next(leftNanos);
+            FrontendMessage message = io.next(Math.min(leftNanos, drain.waitNanos()));
             if (message != null) {
                 return message;
             }
@@ -362,6 +365,7 @@ final class Conversation {
     }
 
     private void complete(Outcome outcome) {
+        drain.completed(outcome instanceof Outcome.Empty);
         sendNotices();
         if (outcome instanceof Outcome.Complete(String tag)) {
             reply.commandComplete(tag);
@@ -383,6 +387,7 @@ final class Conversation {
     }
 
     private void ready() {
+        drain.beforeReady();
         idle = true;
         descriptions.forget();
         if (session.transactionStatus() == TransactionStatus.IDLE) {

@@ -14,6 +14,7 @@ import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.SqlEngine;
+import io.quorate.sql.internal.DrainWire;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -38,11 +39,13 @@ final class PgConnection implements Client {
     private final ConnectionIo io;
     private final Authentication authentication;
     private final Supplier<CommitFaults> faults;
+    private final Supplier<ConnectionDrain.Phase> drainPhase;
     private final int cancelKey;
     private final ReplyWriter reply = new ReplyWriter(new ByteWriter(8192));
     private final RowDescriptions descriptions;
     private final Promise<Boolean> ended = new Promise<>();
     private volatile boolean shuttingDown;
+    private volatile boolean isDrainable;
     private volatile @Nullable Session current;
 
     PgConnection(
@@ -51,7 +54,9 @@ final class PgConnection implements Client {
             CancelKeys cancelKeys,
             ConnectionIo io,
             Authentication authentication,
-            Supplier<CommitFaults> faults) {
+            Supplier<CommitFaults> faults,
+            Supplier<ConnectionDrain.Phase> drainPhase) {
+        this.drainPhase = drainPhase;
         this.faults = faults;
         this.env = env;
         this.engine = engine;
@@ -116,6 +121,15 @@ final class PgConnection implements Client {
         if (faults.get().losesReply()) {
             drop();
         }
+    }
+
+    /// Whether it has asked for a session that a drain waits for.
+    boolean isDrainable() {
+        return isDrainable;
+    }
+
+    private ConnectionDrain.Phase drainPhase() {
+        return isDrainable ? drainPhase.get() : ConnectionDrain.Phase.SERVING;
     }
 
     /// Breaks the connection without telling the client why.
@@ -196,6 +210,14 @@ final class PgConnection implements Client {
                     "no PostgreSQL user name specified in startup packet");
             return null;
         }
+        // Set before the phase is read, so that a drain either counts this connection or refuses
+        // it.
+        isDrainable =
+                !DrainWire.ADMIN_APPLICATION.equals(startup.parameters().get("application_name"));
+        if (drainPhase() != ConnectionDrain.Phase.SERVING) {
+            reply.fatal(ErrorCode.CANNOT_CONNECT_NOW, "the node is draining");
+            return null;
+        }
         String database = startup.parameters().getOrDefault("database", "");
         Map<String, String> settings = new LinkedHashMap<>();
         startup.parameters()
@@ -247,7 +269,8 @@ final class PgConnection implements Client {
                         reply,
                         descriptions,
                         reported,
-                        () -> shuttingDown);
+                        () -> shuttingDown,
+                        new ConnectionDrain(env.clock(), session, this::drainPhase));
         try {
             boolean open = true;
             while (open) {

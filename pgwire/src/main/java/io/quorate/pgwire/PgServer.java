@@ -44,6 +44,7 @@ public final class PgServer implements AutoCloseable {
     private final LongAdder accepted;
     private final Channel listener;
     private volatile CommitFaults faults = CommitFaults.NONE;
+    private volatile ConnectionDrain.Phase drainPhase = ConnectionDrain.Phase.SERVING;
 
     /// Binds to the address (port 0: any) and begins to accept. Throws
     /// [java.net.BindException] when the port is taken.
@@ -123,6 +124,38 @@ public final class PgServer implements AutoCloseable {
         faults = injected;
     }
 
+    /// How many clients are connected, apart from the commands that manage the cluster.
+    public int clientCount() {
+        return (int) connections.stream().filter(PgConnection::isDrainable).count();
+    }
+
+    /// Begins a drain: refuses new clients with 57P03, and ends a connection with 57P01 when its pool checks it or it has
+    /// been idle for two seconds. No transaction is interrupted, and cancel requests still arrive.
+    public void drainClients() {
+        enter(ConnectionDrain.Phase.MOVING);
+    }
+
+    /// As [#drainClients], but ends each connection as soon as it is outside a transaction.
+    public void endClientsBetweenTransactions() {
+        enter(ConnectionDrain.Phase.ENDING);
+    }
+
+    /// As [#drainClients], but ends the connections now and rolls their transactions back.
+    public void endClientsNow() {
+        enter(ConnectionDrain.Phase.ENDING);
+        connections.stream().filter(PgConnection::isDrainable).forEach(PgConnection::disconnect);
+    }
+
+    /// Ends a drain.
+    public void admitClients() {
+        enter(ConnectionDrain.Phase.SERVING);
+    }
+
+    private void enter(ConnectionDrain.Phase phase) {
+        drainPhase = phase;
+        connections.forEach(PgConnection::wake);
+    }
+
     /// Before [#close]: stops accepting and breaks every connection, as a crash does.
     public void dropClients() {
         listener.close().syncUninterruptibly();
@@ -163,7 +196,14 @@ public final class PgServer implements AutoCloseable {
                         throttle,
                         tls == null ? ClientTls.Plaintext.ANY : tls.plaintext());
         PgConnection connection =
-                new PgConnection(env, engine, cancelKeys, io, authentication, () -> faults);
+                new PgConnection(
+                        env,
+                        engine,
+                        cancelKeys,
+                        io,
+                        authentication,
+                        () -> faults,
+                        () -> drainPhase);
         connections.add(connection);
         connection.start(() -> connections.remove(connection));
         if (channels.size() > socketsMax) {

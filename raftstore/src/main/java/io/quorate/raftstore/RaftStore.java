@@ -7,6 +7,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.event.Events;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
@@ -86,6 +87,7 @@ public final class RaftStore implements Closeable {
     private final Replica.Surroundings around;
     private volatile @Nullable PlacementLoop placement;
     private volatile Supplier<NodeHealth.State> serving = () -> NodeHealth.State.LIVE;
+    private volatile Supplier<NodeHealth.@Nullable Host> host = () -> null;
     private volatile LongSupplier statements = () -> 0;
 
     /// Opens the store in the node's data directory and starts its threads. Throws a
@@ -402,6 +404,11 @@ public final class RaftStore implements Closeable {
         serving = state;
     }
 
+    /// Has [#health] show the node's release, clients, memory and disk. Before [#place].
+    public void reportHost(Supplier<NodeHealth.@Nullable Host> figures) {
+        host = figures;
+    }
+
     /// Tells placement how many statements this node's clients have sent so far, so that leaders can move to where most
     /// arrive. Before [#place].
     public void reportStatements(LongSupplier count) {
@@ -424,6 +431,14 @@ public final class RaftStore implements Closeable {
         }
     }
 
+    /// Undoes [#resign]: the store may be given leaders again.
+    public void resume() {
+        PlacementLoop placing = placement;
+        if (placing != null) {
+            placing.resume();
+        }
+    }
+
     /// The state of this store's disk. Whoever runs the storage engine updates it.
     public DiskReserve diskReserve() {
         return reserve;
@@ -436,7 +451,13 @@ public final class RaftStore implements Closeable {
     }
 
     private void roomChanged() {
-        log.saveSpace(reserve.isLow());
+        boolean isLow = reserve.isLow();
+        log.saveSpace(isLow);
+        if (isLow) {
+            Events.warning(env, "disk", "the disk is full: the node takes no new data");
+        } else {
+            Events.info(env, "disk", "the disk has room again");
+        }
         PlacementLoop placing = placement;
         if (placing != null) {
             placing.announce();
@@ -493,6 +514,11 @@ public final class RaftStore implements Closeable {
         @Override
         public NodeHealth.State serving() {
             return serving.get();
+        }
+
+        @Override
+        public NodeHealth.@Nullable Host host() {
+            return host.get();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.quorate.region;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.event.Events;
 import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.StorageEngine;
@@ -91,6 +92,11 @@ final class EngineMonitor {
             log.warn("storage engine health node={} was={} now={}", env.node(), health, now);
             if (now != Health.OK) {
                 stalls.increment();
+            }
+            if (now == Health.OK) {
+                Events.info(env, "storage", "the storage engine takes writes again");
+            } else {
+                Events.warning(env, "storage", "the storage engine holds writes back: " + now);
             }
             health = now;
         }

@@ -3,6 +3,7 @@ package io.quorate.sql;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.memory.HeapBudget;
+import io.quorate.common.metrics.Event;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.MergePolicy;
@@ -44,6 +45,7 @@ import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.lock.ClusterLocks;
+import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
@@ -58,9 +60,11 @@ import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.transaction.SessionClock;
+import io.quorate.sql.system.EventsView;
 import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.TableRegionsView;
+import io.quorate.sql.system.TableSizesView;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
@@ -95,6 +99,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     private final ConnectionSlots slots;
     private final Backups backups;
     private final Logins logins;
+    private final ClusterEvents events;
     private final AtomicInteger sessionsOpened = new AtomicInteger();
     private final Map<Integer, SqlSession> sessions = new ConcurrentHashMap<>();
 
@@ -180,11 +185,16 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         this.meta = meta;
         Functions functions = Functions.builtin();
         StatementMonitor monitor = new StatementMonitor(env, meta::nodes);
+        events = new ClusterEvents(env, meta::nodes);
         SystemCatalog system =
                 new SystemCatalog(
                         env.metrics(),
                         functions,
-                        List.of(StatementsView.of(monitor), TableRegionsView.of(regions)));
+                        List.of(
+                                StatementsView.of(monitor),
+                                TableRegionsView.of(regions),
+                                TableSizesView.of(env, regions),
+                                EventsView.of(events)));
         ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
         schemas =
                 new SchemaManager(
@@ -358,6 +368,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     public boolean isMonitor(String user) {
         return Principal.of(schemas.catalog().schema(Catalog.SHARED), logins.loginRole(user).oid())
                 .hasPrivilegesOf(RoleDirectory.MONITOR);
+    }
+
+    /// The recent events of all nodes that answer, newest first. Needs no majority.
+    public List<Event> clusterEvents() {
+        return events.all();
     }
 
     /// Logs the statements of sessions that take at least this long; -1 for none.

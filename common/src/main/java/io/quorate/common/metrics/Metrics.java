@@ -26,6 +26,12 @@ public final class Metrics {
     private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
     private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
     private final Map<String, Latency> latencies = new ConcurrentHashMap<>();
+    private final EventLog events = new EventLog();
+
+    /// The node's recent events. They are recorded through [io.quorate.common.event.Events].
+    public EventLog events() {
+        return events;
+    }
 
     /// The counter of that name, made at its first use. Keep it in a field: the look-up hashes.
     public LongAdder counter(String name) {

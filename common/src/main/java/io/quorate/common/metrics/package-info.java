@@ -1,4 +1,4 @@
-/// Counters, gauges and latency histograms of one node, named `quorate_<module>_<thing>_<unit>`.
+/// Counters, gauges and latency histograms of one node, named `quorate_<module>_<thing>_<unit>`, and its recent events.
 @NullMarked
 package io.quorate.common.metrics;
 

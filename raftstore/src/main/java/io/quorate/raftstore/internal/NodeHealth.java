@@ -7,9 +7,28 @@ import org.jspecify.annotations.Nullable;
 /// A member as an operator needs to see it. Placement goes by heartbeats alone, which a node answers before it serves.
 ///
 /// @param underReplicated the groups that it leads with too few voters that are up to date; null if it did not say
-/// @param use null if it did not say
+/// @param unavailable the groups of which it holds a replica and that no node leads with a majority. Each group counts for
+///     one node only, so the figures can be summed. Null if it did not say, like `use` and `host`
 public record NodeHealth(
-        NodeStatus status, State state, @Nullable Integer underReplicated, @Nullable Use use) {
+        NodeStatus status,
+        State state,
+        @Nullable Integer underReplicated,
+        @Nullable Integer unavailable,
+        @Nullable Use use,
+        @Nullable Host host) {
+    /// The node's process and machine.
+    ///
+    /// @param release as `quorate --version` prints it
+    /// @param connections of SQL clients
+    /// @param memoryBytes resident
+    /// @param memoryBytesMax of the machine or container
+    public record Host(
+            String release,
+            int connections,
+            long memoryBytes,
+            long memoryBytesMax,
+            long diskFreeBytes) {}
+
     /// Over the last five seconds.
     ///
     /// @param cpuPercent of the processors that the node may use, by its own process
@@ -26,7 +45,11 @@ public record NodeHealth(
         RECOVERING,
         STOPPING,
         UNREACHABLE,
-        DEAD;
+        DEAD,
+        /// Is not ready, and waits for its clients to leave or hands over its leaders.
+        DRAINING,
+        /// Has no clients, and has handed over what it could. It still replicates.
+        DRAINED;
 
         public boolean isAnswering() {
             return this != UNREACHABLE && this != DEAD;
@@ -45,6 +68,6 @@ public record NodeHealth(
                     case UNREACHABLE -> State.UNREACHABLE;
                     case DEAD -> State.DEAD;
                 };
-        return new NodeHealth(status, state, null, null);
+        return new NodeHealth(status, state, null, null, null, null);
     }
 }

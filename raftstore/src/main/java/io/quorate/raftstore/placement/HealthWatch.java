@@ -1,26 +1,30 @@
 package io.quorate.raftstore.placement;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
-import io.quorate.common.codec.VersionedFields;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.event.Events;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
+import io.quorate.raftstore.placement.HealthWire.Answer;
+import io.quorate.raftstore.placement.HealthWire.Question;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,12 +40,6 @@ final class HealthWatch {
     /// A node answers the service if its release supports this cluster version, active or not: the state of a restarted
     /// node matters most during a rolling upgrade.
     private static final int FIRST_CLUSTER_VERSION = 3;
-
-    private static final Network.Service<Question, Answer> SERVICE =
-            new Network.Service<>(
-                    "store-health",
-                    new VersionedFields<>("a health question", 1, Question::write, Question::read),
-                    new VersionedFields<>("a health answer", 1, Answer::write, Answer::read));
 
     private static final long LAG_TIMEOUT_NANOS = 1_000_000_000L;
 
@@ -66,6 +64,7 @@ final class HealthWatch {
 
     private final AtomicLong recovered = new AtomicLong();
     private volatile int underReplicated;
+    private volatile int leaderless;
     private volatile int roundsToWait;
 
     // Owned by the thread that calls round().
@@ -73,41 +72,6 @@ final class HealthWatch {
     private long lossesSeen;
     private boolean isRebuilding;
     private boolean wasCutOff;
-
-    /// @param wantsState false from a recovering node, whose question must not cause further ones
-    private record Question(boolean wantsState) {
-        void write(ByteWriter out) {
-            out.putBoolean(wantsState);
-        }
-
-        static Question read(ByteReader in) {
-            return new Question(in.getBoolean());
-        }
-    }
-
-    /// @param callerLags whether a group that the answering node leads cannot count on the caller
-    private record Answer(
-            State state, int underReplicated, boolean callerLags, NodeHealth.Use use) {
-        void write(ByteWriter out) {
-            out.putByte(state.ordinal());
-            out.putVarInt(underReplicated);
-            out.putBoolean(callerLags);
-            out.putByte(use.cpuPercent());
-            out.putByte(use.diskPercent());
-        }
-
-        static Answer read(ByteReader in) {
-            int state = in.getByte();
-            if (state >= State.values().length) {
-                throw new CorruptBytes("unknown node health " + state);
-            }
-            return new Answer(
-                    State.values()[state],
-                    in.getVarInt(),
-                    in.getBoolean(),
-                    new NodeHealth.Use(in.getByte(), in.getByte()));
-        }
-    }
 
     /// @param nodes the members as heartbeats show them
     HealthWatch(
@@ -124,28 +88,103 @@ final class HealthWatch {
         this.nodes = nodes;
         this.usage = usage;
         env.metrics().gauge("quorate_raftstore_under_replicated_groups", () -> underReplicated);
-        env.network().serve(SERVICE, this::answer);
+        env.metrics().gauge("quorate_raftstore_unavailable_groups", () -> leaderless);
+        env.network().serve(HealthWire.HEALTH, this::answer);
+        env.network().serve(HealthWire.LED, (_, groups) -> ledHere(groups));
     }
 
     /// Asks every member whose heartbeats arrive, so that one that has just exited shows at once.
     List<NodeHealth> health() {
         List<NodeStatus> members = nodes.get();
         Map<NodeId, Answer> answers = ask(members, new Question(true), STATE_TIMEOUT_NANOS);
+        Set<GroupId> uncounted = unavailableGroups(answers);
         List<NodeHealth> health = new ArrayList<>();
         for (NodeStatus member : members) {
             Answer answer = answers.get(member.node().id());
             if (answer != null) {
+                int count = 0;
+                for (GroupId group : answer.leaderless()) {
+                    count += uncounted.remove(group) ? 1 : 0;
+                }
                 health.add(
                         new NodeHealth(
-                                member, answer.state(), answer.underReplicated(), answer.use()));
+                                member,
+                                answer.state(),
+                                answer.underReplicated(),
+                                count,
+                                answer.use(),
+                                answer.host()));
             } else {
                 health.add(
                         isAsked(member)
-                                ? new NodeHealth(member, State.UNREACHABLE, null, null)
+                                ? new NodeHealth(member, State.UNREACHABLE, null, null, null, null)
                                 : NodeHealth.of(member));
             }
         }
         return health;
+    }
+
+    /// A replica that is starting or cut off knows no leader although there is one, so the other nodes are asked.
+    private Set<GroupId> unavailableGroups(Map<NodeId, Answer> answers) {
+        Set<GroupId> groups = new TreeSet<>();
+        answers.values().forEach(answer -> groups.addAll(answer.leaderless()));
+        if (!groups.isEmpty()) {
+            List<GroupId> doubted = List.copyOf(groups);
+            Parallel.map(env, HealthWire.LED.name(), answers.keySet(), node -> ledBy(node, doubted))
+                    .forEach(led -> led.forEach(groups::remove));
+        }
+        return groups;
+    }
+
+    private List<GroupId> ledBy(NodeId node, List<GroupId> groups) {
+        if (node.equals(env.node())) {
+            return ledHere(groups);
+        }
+        return env.network().call(node, HealthWire.LED, groups, LAG_TIMEOUT_NANOS)
+                        instanceof CallResult.Answered<List<GroupId>>(List<GroupId> led)
+                ? led
+                : List.of();
+    }
+
+    private List<GroupId> ledHere(List<GroupId> groups) {
+        Set<NodeId> live = liveNodes();
+        return groups.stream()
+                .filter(id -> {
+                    LocalGroup group = store.group(id);
+                    return group != null
+                            && group.status().leading()
+                            && isAvailable(group.status(), live);
+                })
+                .toList();
+    }
+
+    private List<GroupId> findLeaderless() {
+        Set<NodeId> live = liveNodes();
+        List<GroupId> groups = new ArrayList<>();
+        for (LocalGroup group : store.groups()) {
+            GroupStatus status = group.status();
+            if (status.voters().contains(env.node()) && !isAvailable(status, live)) {
+                groups.add(group.id());
+            }
+        }
+        leaderless = groups.size();
+        return groups;
+    }
+
+    /// An idle group sends nothing, so it may still name a leader that has lost its majority.
+    private static boolean isAvailable(GroupStatus status, Set<NodeId> live) {
+        NodeId leader = status.leader();
+        return leader != null
+                && live.contains(leader)
+                && 2 * status.voters().stream().filter(live::contains).count()
+                        > status.voters().size();
+    }
+
+    private Set<NodeId> liveNodes() {
+        return nodes.get().stream()
+                .filter(member -> member.liveness() == NodeStatus.Liveness.LIVE)
+                .map(member -> member.node().id())
+                .collect(Collectors.toSet());
     }
 
     void round() {
@@ -158,9 +197,11 @@ final class HealthWatch {
         if (hasCaughtUp() && isRebuilding) {
             isRebuilding = false;
             log.warn("all replicas are rebuilt, the node has caught up");
+            Events.info(env, "storage", "all replicas are rebuilt");
         }
         if (++rounds % ROUNDS_PER_COUNT == 0) {
             countUnderReplicated(store.progress());
+            findLeaderless();
         }
     }
 
@@ -177,6 +218,10 @@ final class HealthWatch {
             isRebuilding = true;
             log.warn(
                     "the data directory is an older copy or lost synced writes; replicas are rebuilt from the other nodes");
+            Events.warning(
+                    env,
+                    "storage",
+                    "the data directory is an older copy or lost synced writes; its replicas are being rebuilt");
         }
     }
 
@@ -197,7 +242,13 @@ final class HealthWatch {
         Usage own = usage.get();
         NodeHealth.Use use =
                 own == null ? new NodeHealth.Use(0, 0) : new NodeHealth.Use(own.cpu(), own.disk());
-        return new Answer(state, countUnderReplicated(replicas), callerLags, use);
+        return new Answer(
+                state,
+                countUnderReplicated(replicas),
+                callerLags,
+                use,
+                findLeaderless(),
+                store.host());
     }
 
     private int countUnderReplicated(List<ReplicaProgress> replicas) {
@@ -258,13 +309,14 @@ final class HealthWatch {
                     () -> {
                         if (node.equals(env.node())) {
                             answers.put(node, answer(node, question));
-                        } else if (env.network().call(node, SERVICE, question, timeoutNanos)
+                        } else if (env.network()
+                                        .call(node, HealthWire.HEALTH, question, timeoutNanos)
                                 instanceof CallResult.Answered<Answer>(Answer answer)) {
                             answers.put(node, answer);
                         }
                     };
             if (isAsked(member)) {
-                calls.add(env.tasks().start(SERVICE.name(), call));
+                calls.add(env.tasks().start(HealthWire.HEALTH.name(), call));
             }
         }
         calls.forEach(Tasks.Task::join);

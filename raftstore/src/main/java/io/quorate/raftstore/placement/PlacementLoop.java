@@ -93,6 +93,9 @@ public final class PlacementLoop {
         /// As [io.quorate.raftstore.RaftStore#reportServing].
         NodeHealth.State serving();
 
+        /// As [io.quorate.raftstore.RaftStore#reportHost].
+        NodeHealth.@Nullable Host host();
+
         /// For how long an applier has been busy so far, on average.
         long applyNanos();
 
@@ -207,6 +210,12 @@ public final class PlacementLoop {
         log.warn("leadership not handed over in time groups={}", heirs(watch.roster(), 0).size());
     }
 
+    /// As [io.quorate.raftstore.RaftStore#resume].
+    public void resume() {
+        isStopping = false;
+        watch.ask();
+    }
+
     private Tasks.Task repeat(String name, Runnable round) {
         return env.tasks()
                 .start(
@@ -248,6 +257,9 @@ public final class PlacementLoop {
                                 heir);
                         group.handOver(heir);
                     });
+        } else if (isStopping) {
+            // A drained node still votes, and may win an election.
+            heirs(roster, 0).forEach(LocalGroup::handOver);
         } else if (stats.usage() == null) {
             handBack(roster);
         }

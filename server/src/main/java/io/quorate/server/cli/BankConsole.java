@@ -80,6 +80,8 @@ final class BankConsole implements DemoNodes.Console {
             }
             case "GET /api/overview",
                     "GET /api/regions",
+                    "GET /api/sizes",
+                    "GET /api/events",
                     "GET /api/statements",
                     "GET /api/transactions" ->
                     forward(request);

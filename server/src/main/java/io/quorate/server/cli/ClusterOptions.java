@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.quorate.sql.internal.DrainWire;
 import io.quorate.tools.ConnectionUrl;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -27,6 +28,9 @@ final class ClusterOptions {
     Connection connect() throws SQLException {
         Properties properties = new Properties();
         properties.setProperty("user", ConnectionUrl.DEFAULT_NAME);
+        properties.setProperty("ApplicationName", DrainWire.ADMIN_APPLICATION);
+        // Otherwise the driver may send the name only after the login.
+        properties.setProperty("assumeMinServerVersion", "15");
         properties.setProperty("connectTimeout", "5");
         properties.setProperty("socketTimeout", "60");
         // The driver has a form without a host, too.

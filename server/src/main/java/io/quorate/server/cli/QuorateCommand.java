@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
             NodeCommand.class,
             CertCommand.class,
             StatusCommand.class,
+            DrainCommand.class,
             DecommissionCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

@@ -1,12 +1,12 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.monitor.Release;
 import picocli.CommandLine.IVersionProvider;
 
 /// What `quorate --version` says.
 final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-        String version = Version.class.getPackage().getImplementationVersion();
-        return new String[] {"Quorate " + (version == null ? "(unpackaged)" : version)};
+        return new String[] {"Quorate " + Release.version()};
     }
 }

@@ -26,6 +26,8 @@ public final class ConsoleApi implements Function<Request, Response> {
 
     private static final Logger log = LoggerFactory.getLogger(ConsoleApi.class);
     private static final String BEARER = "Bearer ";
+    private static final int SEARCH_CHARS_MAX = 200;
+    private static final int EVENTS_MAX = 500;
     private static final Login OPEN = new Login(QuorateSql.SUPERUSER, QuorateSql.DATABASE, null);
 
     private final Supplier<@Nullable NodeMonitor> node;
@@ -89,12 +91,25 @@ public final class ConsoleApi implements Function<Request, Response> {
             }
             case "GET /api/regions" ->
                     rows(node, login, request, sql -> sql.query(Queries.REGIONS));
+            case "GET /api/sizes" -> rows(node, login, request, sql -> sql.query(Queries.SIZES));
+            case "GET /api/events" ->
+                    isMonitor
+                            ? Json.ok(
+                                    node.sql().clusterEvents().stream().limit(EVENTS_MAX).toList())
+                            : Response.text(
+                                    403, "events are for superusers and members of pg_monitor");
             case "GET /api/statements" -> {
+                String search = request.query().getOrDefault("search", "");
+                if (search.length() > SEARCH_CHARS_MAX || search.indexOf(0) >= 0) {
+                    yield Response.text(
+                            400,
+                            "search has at most " + SEARCH_CHARS_MAX + " characters, and no NUL");
+                }
                 String query =
                         Queries.STATEMENTS_BY.get(request.query().getOrDefault("order", "total"));
                 yield query == null
                         ? Response.text(400, "order is total, calls, mean, max, rows or errors")
-                        : rows(node, login, request, sql -> sql.query(query));
+                        : rows(node, login, request, sql -> sql.query(query, search));
             }
             case "GET /api/transactions" ->
                     rows(

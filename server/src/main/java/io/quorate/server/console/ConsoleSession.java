@@ -1,5 +1,6 @@
 package io.quorate.server.console;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
@@ -42,11 +43,17 @@ final class ConsoleSession implements AutoCloseable {
     /// The rows by column name.
     ///
     /// @param sql returns only text, integers, doubles and booleans
-    List<Map<String, @Nullable Object>> query(String sql) {
+    /// @param parameters of type text
+    List<Map<String, @Nullable Object>> query(String sql, String... parameters) {
+        List<@Nullable ByteSlice> bound = new ArrayList<>();
+        for (String parameter : parameters) {
+            bound.add(ByteSlice.utf8(parameter));
+        }
         return session.attend(() -> {
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             try (Portal portal =
-                    session.bind(session.prepare(sql, new int[0]), List.of(), new boolean[0])) {
+                    session.bind(
+                            session.prepare(sql, new int[0]), bound, new boolean[bound.size()])) {
                 List<ResultColumn> columns = portal.columns();
                 session.expectSync();
                 portal.execute(0, values -> rows.add(named(columns, values)));

@@ -13,6 +13,14 @@ final class Queries {
             LIMIT 5000
             """;
 
+    static final String SIZES =
+            """
+            SELECT database, schema_name AS schema, table_name AS "table",
+                   table_bytes AS "tableBytes", index_bytes AS "indexBytes"
+            FROM quorate_internal.table_sizes
+            LIMIT 5000
+            """;
+
     static final String TRANSACTIONS =
             """
             SELECT pid, usename::text AS "user", datname::text AS database,
@@ -34,15 +42,19 @@ final class Queries {
                   WHERE NOT granted ORDER BY pid LIMIT 50) waiting
             """;
 
+    /// `$1` is the text to search for. A share is of all statements, not of those found.
     private static final String STATEMENTS =
             """
+            SELECT * FROM (
             SELECT queryid::text AS id, pg_get_userbyid(userid)::text AS "user",
                    datname::text AS database, query, plan, calls, errors, rows, plans,
                    total_exec_time AS total, mean_exec_time AS mean, min_exec_time AS min,
                    max_exec_time AS max, mean_plan_time AS planning,
                    total_exec_time / nullif(sum(total_exec_time) OVER (), 0) AS share
             FROM pg_stat_statements LEFT JOIN pg_database ON pg_database.oid = dbid
-            ORDER BY %s DESC, queryid
+            ) statements
+            WHERE strpos(lower(query), lower($1::text)) > 0
+            ORDER BY %s DESC, id
             LIMIT 100
             """;
 

@@ -2,6 +2,8 @@ package io.quorate.server.monitor;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ public record Health(Level level, String headline, List<String> details) {
         long live = nodes.stream().filter(node -> node.liveness().equals("live")).count();
         List<String> details = new ArrayList<>();
         add(details, nodes, node -> node.liveness().equals("unreachable"), "not answering.");
-        for (String state : List.of("starting", "recovering", "stopping")) {
+        for (String state : List.of("starting", "recovering", "draining", "drained", "stopping")) {
             add(details, nodes, node -> node.liveness().equals(state), state + ".");
         }
         add(
@@ -31,7 +33,15 @@ public record Health(Level level, String headline, List<String> details) {
                 nodes,
                 node -> node.state().equals("decommissioning"),
                 "being decommissioned.");
+        int underReplicated = sum(nodes, Overview.Node::underReplicated);
+        if (underReplicated > 0) {
+            details.add(regionsAre(underReplicated) + " under-replicated.");
+        }
+        int unavailable = sum(nodes, Overview.Node::unavailable);
         if (problem != null) {
+            if (unavailable > 0) {
+                details.add(regionsAre(unavailable) + " unavailable.");
+            }
             details.add("Not ready: " + problem + ".");
             if (2 * live <= nodes.size()) {
                 details.add(
@@ -39,7 +49,11 @@ public record Health(Level level, String headline, List<String> details) {
             }
             return new Health(Level.UNAVAILABLE, "Node " + self + " cannot commit", details);
         }
-        if (live < nodes.size()) {
+        if (unavailable > 0) {
+            details.add("Statements that need them wait or fail until they have a leader again.");
+            return new Health(Level.UNAVAILABLE, regionsAre(unavailable) + " unavailable", details);
+        }
+        if (live < nodes.size() || underReplicated > 0) {
             details.add("Commits succeed, but a further failure may make regions unavailable.");
             return new Health(
                     Level.DEGRADED,
@@ -54,6 +68,17 @@ public record Health(Level level, String headline, List<String> details) {
             details.add("It takes three nodes to survive the loss of one.");
         }
         return new Health(Level.HEALTHY, "The cluster is healthy", details);
+    }
+
+    private static int sum(
+            List<Overview.Node> nodes, Function<Overview.Node, @Nullable Integer> figure) {
+        return nodes.stream()
+                .mapToInt(node -> Objects.requireNonNullElse(figure.apply(node), 0))
+                .sum();
+    }
+
+    private static String regionsAre(int count) {
+        return count == 1 ? "1 region is" : count + " regions are";
     }
 
     private static void add(

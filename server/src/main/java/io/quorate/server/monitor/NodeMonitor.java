@@ -10,22 +10,26 @@ import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.LoginThrottle;
+import io.quorate.tso.api.ClusterNodes;
+import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.TransactionManager;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A running node as its HTTP port sees it. Only [#sql] needs a majority of the cluster to answer.
 public final class NodeMonitor implements AutoCloseable {
     private final Env env;
     private final QuorateSql sql;
-    private final Supplier<List<NodeHealth>> nodes;
+    private final ClusterNodes nodes;
+    private final @Nullable ClusterClock clock;
     private final BooleanSupplier servesClients;
+    private final BooleanSupplier isDraining;
     private final BooleanSupplier leadsOracle;
+    private final EventWatch events;
     private final CommitProbe probe;
     private final LoadHistory history;
     private final LoginThrottle logins;
@@ -34,14 +38,21 @@ public final class NodeMonitor implements AutoCloseable {
             Env env,
             QuorateSql sql,
             TransactionManager transactions,
-            Supplier<List<NodeHealth>> nodes,
+            ClusterNodes nodes,
+            @Nullable ClusterClock clock,
             BooleanSupplier servesClients,
+            BooleanSupplier isDraining,
             BooleanSupplier leadsOracle) {
         this.env = env;
         this.sql = sql;
         this.nodes = nodes;
+        this.clock = clock;
         this.servesClients = servesClients;
+        this.isDraining = isDraining;
         this.leadsOracle = leadsOracle;
+        events = new EventWatch(env, nodes, leadsOracle);
+        env.metrics().gauge("quorate_server_disk_free_bytes", env.disk()::freeBytes);
+        env.metrics().gauge("quorate_server_disk_size_bytes", env.disk()::totalBytes);
         probe = new CommitProbe(env, transactions);
         history = new LoadHistory(env);
         logins = new LoginThrottle(env);
@@ -58,6 +69,10 @@ public final class NodeMonitor implements AutoCloseable {
 
     /// Why clients should go elsewhere; null if the node accepts them and can commit. Waits at most two seconds.
     public @Nullable String whyNotReady() {
+        return isDraining.getAsBoolean() ? "the node is draining" : whyNoCommits();
+    }
+
+    private @Nullable String whyNoCommits() {
         if (sql.isClosedForRestore()) {
             return "a restore of this cluster is not finished";
         }
@@ -75,9 +90,11 @@ public final class NodeMonitor implements AutoCloseable {
 
     /// @param seconds how much history is wanted; there are five minutes at most
     public Overview overview(int seconds) {
-        String problem = whyNotReady();
+        String problem = whyNoCommits();
         List<NodeHealth> members =
-                nodes.get().stream().filter(health -> health.status().node().isMember()).toList();
+                nodes.health().stream()
+                        .filter(health -> health.status().node().isMember())
+                        .toList();
         long newestSecond = history.newestSecond();
         Map<NodeId, NodeLoad> loads =
                 history.of(
@@ -86,10 +103,12 @@ public final class NodeMonitor implements AutoCloseable {
                                 .map(health -> health.status().node().id())
                                 .toList(),
                         Math.clamp(seconds, 1, LoadHistory.SECONDS_MAX));
-        List<Overview.Node> described =
-                members.stream()
-                        .map(health -> describe(health, loads.get(health.status().node().id())))
-                        .toList();
+        Map<NodeId, ClusterClock.Offsets> clocks = clock == null ? Map.of() : clock.offsets();
+        List<Overview.Node> described = new ArrayList<>();
+        for (NodeHealth health : members) {
+            NodeId id = health.status().node().id();
+            described.add(describe(health, loads.get(id), clocks.get(id)));
+        }
         int self = env.node().value();
         return new Overview(
                 self,
@@ -102,17 +121,20 @@ public final class NodeMonitor implements AutoCloseable {
     public void close() {
         probe.close();
         history.close();
+        events.close();
     }
 
     MetricSnapshots metrics() {
         return env.metrics().scrape();
     }
 
-    private static Overview.Node describe(NodeHealth health, @Nullable NodeLoad load) {
+    private static Overview.Node describe(
+            NodeHealth health, @Nullable NodeLoad load, ClusterClock.@Nullable Offsets offsets) {
         NodeStatus status = health.status();
         NodeRecord node = status.node();
         boolean answers = health.state().isAnswering();
         NodeHealth.Use use = health.use();
+        NodeHealth.Host host = health.host();
         return new Overview.Node(
                 node.id().value(),
                 node.address(),
@@ -125,7 +147,11 @@ public final class NodeMonitor implements AutoCloseable {
                 load == null ? null : load.connections(),
                 load == null || load.seconds().isEmpty() ? null : load.seconds().getFirst().count(),
                 use == null ? null : use.cpuPercent(),
-                use == null ? null : use.diskPercent());
+                use == null ? null : use.diskPercent(),
+                health.underReplicated(),
+                health.unavailable(),
+                offsets == null ? null : offsets.clockMillis(),
+                host);
     }
 
     /// Aligns the samples by their age, so the nodes' clocks need not agree.

@@ -1,5 +1,6 @@
 package io.quorate.server.monitor;
 
+import io.quorate.raftstore.internal.NodeHealth;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ public record Overview(int node, Health health, List<Node> nodes, List<Point> lo
     /// @param liveness as in SHOW NODES
     /// @param requests region requests per second
     /// @param statements per second
-    /// @param cpuPercent as in SHOW NODES, like `diskPercent`
+    /// @param cpuPercent as in SHOW NODES, like the figures after it
     public record Node(
             int id,
             String address,
@@ -28,7 +29,11 @@ public record Overview(int node, Health health, List<Node> nodes, List<Point> lo
             @Nullable Long connections,
             @Nullable Long statements,
             @Nullable Integer cpuPercent,
-            @Nullable Integer diskPercent) {}
+            @Nullable Integer diskPercent,
+            @Nullable Integer underReplicated,
+            @Nullable Integer unavailable,
+            @Nullable Long clockOffsetMillis,
+            NodeHealth.@Nullable Host host) {}
 
     /// The statements that finished in one second. Latencies are in seconds, and null if there were none.
     ///

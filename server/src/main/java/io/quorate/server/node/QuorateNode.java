@@ -8,6 +8,7 @@ import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
+import io.quorate.common.env.usage.MemoryUse;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.metrics.Latency;
 import io.quorate.pgwire.ClientTls;
@@ -32,11 +33,14 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.server.monitor.NodeMonitor;
+import io.quorate.server.monitor.Release;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ClientLimits;
+import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.internal.SystemKeys;
 import io.quorate.tso.NodeRegistry;
 import io.quorate.tso.TsoNode;
+import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
@@ -70,6 +74,7 @@ public final class QuorateNode implements AutoCloseable {
     private final GarbageCollection garbageCollection;
     private final NodeRegistry registry;
     private final NodeMonitor monitor;
+    private final Drain drain;
     private final int clientSocketsMax;
     private final AtomicReference<@Nullable PgServer> pgServer = new AtomicReference<>();
     private final Promise<QuorateException> expelled = new Promise<>();
@@ -186,7 +191,10 @@ public final class QuorateNode implements AutoCloseable {
                         // Also where nodes share them: one of those leads most regions.
                         Runtime.getRuntime().availableProcessors(),
                         limits);
+        drain = new Drain(env, raft, pgServer::get);
+        env.network().serve(DrainWire.SERVICE, (_, request) -> drain.take(request));
         raft.reportServing(this::serving);
+        raft.reportHost(this::host);
         Latency statements = env.metrics().latency("quorate_sql_statement_seconds");
         raft.reportStatements(() -> Arrays.stream(statements.counts()).sum());
         raft.place(directory, placement, sql::replicaPolicy, registry::drained);
@@ -204,8 +212,10 @@ public final class QuorateNode implements AutoCloseable {
                         env,
                         sql,
                         transactions,
-                        registry::health,
+                        registry,
+                        ClusterClock.of(tso.meta()),
                         () -> pgServer.get() != null,
+                        drain::isOn,
                         this::leadsOracle);
         directory.subscribe(this::checkMembership);
         log.info("node started node={}", env.node());
@@ -358,11 +368,23 @@ public final class QuorateNode implements AutoCloseable {
         if (pgServer.get() == null) {
             return hasEndedClients ? NodeHealth.State.STOPPING : NodeHealth.State.STARTING;
         }
-        return isPreparingLogins ? NodeHealth.State.STARTING : NodeHealth.State.LIVE;
+        return isPreparingLogins ? NodeHealth.State.STARTING : drain.state();
+    }
+
+    private NodeHealth.Host host() {
+        PgServer server = pgServer.get();
+        MemoryUse memory = MemoryUse.read();
+        return new NodeHealth.Host(
+                Release.version(),
+                server == null ? 0 : server.clientCount(),
+                memory.residentBytes(),
+                memory.totalBytes(),
+                env.disk().freeBytes());
     }
 
     private void endClients() {
         hasEndedClients = true;
+        drain.close();
         PgServer server = pgServer.getAndSet(null);
         if (server != null) {
             server.close();

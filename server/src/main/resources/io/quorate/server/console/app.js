@@ -3,6 +3,7 @@ import {ApiError, get, post, setToken} from './api.js';
 import {h, patch} from './dom.js';
 import {button} from './parts.js';
 import bank from './bank.js';
+import events from './events.js';
 import overview from './overview.js';
 import regions from './regions.js';
 import statements from './statements.js';
@@ -14,9 +15,13 @@ let session = null;
 let problem = null;
 let refusal = null;
 let timer = 0;
+let typing = 0;
 let round = 0;
 
-const pages = () => ({...session?.demo && {bank}, ...session?.monitor && {overview, regions}, statements, transactions});
+const pages = () => ({
+  ...session?.demo && {bank}, ...session?.monitor && {overview, regions}, statements, transactions,
+  ...session?.monitor && {events},
+});
 
 function pageName() {
   const name = location.hash.slice(1);
@@ -107,6 +112,14 @@ document.addEventListener('click', async event => {
     refusal = error.message;
     render();
   }
+});
+
+// A field with data-input calls the page's action of that name with its text, and reloads once the typing pauses.
+document.addEventListener('input', ({target}) => {
+  if (!target.dataset.input) return;
+  pages()[pageName()].actions[target.dataset.input](target.value);
+  clearTimeout(typing);
+  typing = setTimeout(navigate, 200);
 });
 
 addEventListener('hashchange', navigate);

@@ -4,14 +4,15 @@ import {h} from './dom.js';
 export const SECONDS_MAX = 300;
 
 // Points are {time, ...}, a second apart and oldest first. Series are {key, label, tone, filled}; a null value is a
-// gap. Bands are {from, to} in the points' time.
-export function chart(points, series, format, {bands = [], topMin = 2} = {}) {
+// gap. Bands are {from, to} in the points' time. A logarithmic axis runs over whole decades.
+export function chart(points, series, format, {bands = [], topMin = 2, logarithmic = false} = {}) {
   const end = points.at(-1)?.time ?? 0;
   const span = Math.min(SECONDS_MAX, Math.max(60, Math.ceil((end - (points[0]?.time ?? 0)) / 20) * 20));
   const shown = points.filter(point => point.time >= end - span);
-  const top = roundUp(Math.max(topMin, ...shown.flatMap(point => series.map(({key}) => point[key] ?? 0))));
+  const values = shown.flatMap(point => series.map(({key}) => point[key] ?? 0));
+  const {ticks, share} = (logarithmic ? logarithmicAxis : linearAxis)(values, topMin);
   const x = time => Math.max(0, 100 * (1 - (end - time) / span));
-  const y = value => 100 * (1 - value / top);
+  const y = value => 100 * (1 - share(value));
 
   const lines = series.map(({key, tone, filled}) => {
     const runs = unbroken(shown, key).map(run => run.map(point => [x(point.time), y(point[key])]));
@@ -23,10 +24,10 @@ export function chart(points, series, format, {bands = [], topMin = 2} = {}) {
   });
   const ago = seconds => seconds % 60 ? `${seconds} s ago` : `${seconds / 60} min ago`;
   return h('div.chart',
-    h('div.y', [top, top / 2, 0].map(value => h('span', format(value)))),
+    h('div.y', ticks.map(value => h('span', format(value)))),
     h('svg', {viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img',
       'aria-label': `Chart of ${series.map(each => each.label).join(' and ')}`},
-      h('path.rule', {d: 'M0 0H100M0 50H100M0 100H100'}),
+      h('path.rule', {d: ticks.map(value => `M0 ${y(value).toFixed(2)}H100`).join('')}),
       bands.map(({from, to}) =>
         h('rect', {x: x(from), width: Math.max(0, x(Math.min(to, end)) - x(from)), height: 100})),
       lines),
@@ -44,6 +45,21 @@ function unbroken(points, key) {
     previous = point.time;
   }
   return runs;
+}
+
+// An axis is {ticks, share}: evenly spaced labels from the top, and the height of a value from 0 to 1.
+function linearAxis(values, topMin) {
+  const top = roundUp(Math.max(topMin, ...values));
+  return {ticks: [top, top / 2, 0], share: value => value / top};
+}
+
+function logarithmicAxis(values, topMin) {
+  const high = Math.ceil(Math.log10(Math.max(topMin, ...values)));
+  const low = Math.min(high - 2, ...values.filter(value => value > 0).map(value => Math.floor(Math.log10(value))));
+  return {
+    ticks: Array.from({length: high - low + 1}, (_, i) => Number(`1e${high - i}`)),
+    share: value => Math.max(0, (Math.log10(value) - low) / (high - low)),
+  };
 }
 
 function roundUp(value) {

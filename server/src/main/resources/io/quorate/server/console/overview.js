@@ -1,7 +1,7 @@
 import {get} from './api.js';
 import {chart, legend, SECONDS_MAX} from './chart.js';
 import {h} from './dom.js';
-import {card, count, decimal, duration, nodeName, nodeState, sum, table, tiles} from './parts.js';
+import {bytes, card, count, decimal, duration, nodeName, nodeState, sum, table, tiles} from './parts.js';
 
 const TONES = {HEALTHY: 'good', DEGRADED: 'warn', UNAVAILABLE: 'bad'};
 const THROUGHPUT = [
@@ -24,6 +24,8 @@ async function load() {
   return overview;
 }
 
+const alarming = (tone, number) => h(number > 0 ? `span.${tone}` : 'span', count(number));
+
 function render({node, health, nodes}) {
   const recent = points.slice(-5);
   const rate = key => recent.length ? sum(recent, point => point[key]) / recent.length : null;
@@ -38,10 +40,12 @@ function render({node, health, nodes}) {
       ['p99 latency', duration(busy?.p99)],
       ['Errors per second', decimal(rate('errors'))],
       ['Connections', count(sum(nodes, each => each.connections))],
+      ['Under-replicated regions', alarming('warn', sum(nodes, each => each.underReplicated))],
+      ['Unavailable regions', alarming('bad', sum(nodes, each => each.unavailable))],
     ]),
     h('div.grid.wide',
       card('Throughput per second', legend(THROUGHPUT), chart(points, THROUGHPUT, count)),
-      card('Statement latency', legend(LATENCY), chart(points, LATENCY, duration, {topMin: 1e-3}))),
+      card('Statement latency, logarithmic', legend(LATENCY), chart(points, LATENCY, duration, {topMin: 1e-3, logarithmic: true}))),
     card('Nodes', 'Replicas and leaders include the timestamp oracle', table([
       {title: 'Node', cell: each => nodeName(each.id)},
       {title: 'Status', cell: nodeState},
@@ -53,6 +57,12 @@ function render({node, health, nodes}) {
       {title: 'Leaders', kind: 'number', cell: each => count(each.leaders)},
       {title: 'CPU %', kind: 'number', cell: each => count(each.cpuPercent)},
       {title: 'Disk %', kind: 'number', cell: each => count(each.diskPercent)},
+      {title: 'Memory', kind: 'number', cell: ({host}) =>
+        h('span', {title: host && `of ${bytes(host.memoryBytesMax)}`}, bytes(host?.memoryBytes))},
+      {title: 'Free disk', kind: 'number', cell: each => bytes(each.host?.diskFreeBytes)},
+      {title: 'Clock offset', kind: 'number', cell: ({clockOffsetMillis: millis}) =>
+        millis == null ? count(null) : `${count(millis)} ms`},
+      {title: 'Version', cell: each => each.host?.release ?? '–'},
     ].filter(Boolean), nodes)),
   ];
 }

@@ -35,6 +35,7 @@ export const card = (title, note, ...content) =>
   h('section.card', h('div.title', h('h2', title), h('div.note', note)), content);
 
 export function nodeState(node) {
+  if (node.liveness.startsWith('drain')) return badge('warn', node.liveness);
   if (node.liveness !== 'live') return badge('bad', node.liveness);
   return node.state === 'active' ? badge('good', 'live') : badge('warn', node.state);
 }

@@ -6,10 +6,31 @@ import {
 
 const ROWS_MAX = 200;
 const STRIP_MAX = 60;
+const SIZES_MILLIS = 10000;
 const expanded = expander();
+const keyOf = row => JSON.stringify([row.database, row.schema, row.table]);
+
+// Sizes take a request per index and region, so they are asked for less often, and the page does not wait for them.
+let sizes = new Map();
+let sizesProblem = null;
+let sizesDue = 0;
+
+async function refreshSizes() {
+  if (performance.now() < sizesDue) return;
+  sizesDue = Infinity;
+  try {
+    sizes = new Map((await get('sizes')).map(row => [keyOf(row), row]));
+    sizesProblem = null;
+  } catch (error) {
+    sizes = new Map();
+    sizesProblem = error.message;
+  }
+  sizesDue = performance.now() + SIZES_MILLIS;
+}
 
 // The nodes are worth showing even while the cluster cannot list its regions.
 async function load() {
+  refreshSizes();
   const [{nodes}, rows] = await Promise.all([get('overview'), get('regions').catch(error => {
     if (error.status !== 503) throw error;
     return error;
@@ -19,7 +40,7 @@ async function load() {
 
 function byTable(rows) {
   const regions = rows.map(row => ({...row, replicas: numbers(row.replicas)}));
-  return [...Map.groupBy(regions, row => JSON.stringify([row.database, row.schema, row.table]))]
+  return [...Map.groupBy(regions, keyOf)]
     .map(([key, own]) => ({...own[0], key, regions: own, requests: sum(own, region => region.requests)}))
     .sort((a, b) => (a.table == null) - (b.table == null) || a.key.localeCompare(b.key));
 }
@@ -47,7 +68,7 @@ function strip(regions) {
 }
 
 function condition(regions, nodes) {
-  const live = new Set(nodes.filter(node => node.liveness === 'live').map(node => node.id));
+  const live = new Set(nodes.filter(node => ['live', 'draining', 'drained'].includes(node.liveness)).map(node => node.id));
   const leaderless = regions.filter(region => region.leader == null).length;
   const short = regions.filter(region => region.replicas.some(id => !live.has(id))).length;
   if (leaderless) return badge('bad', `${leaderless} without a leader`);
@@ -63,7 +84,7 @@ function regionTable(regions, nodes) {
     {title: 'First key', kind: 'fill', cell: region => h('code', region.start_key ?? '–')},
     ...nodes.map(({id}) => ({title: `Node ${id}`, cell: region => replica(region, id)})),
     {title: 'Tables', kind: 'number', cell: region => count(region.tables)},
-    {title: 'Size', kind: 'number', cell: region => bytes(region.bytes)},
+    {title: 'Region size', kind: 'number', cell: region => bytes(region.bytes)},
     {title: 'Requests/s', kind: 'number', cell: region => count(region.requests)},
   ], regions.slice(0, ROWS_MAX)), regions.length > ROWS_MAX && empty('SHOW REGIONS lists the rest.')];
 }
@@ -82,7 +103,8 @@ function tablesTable(tables, nodes) {
     {title: 'Status', cell: each => h('span', condition(each.regions, nodes), ' ',
       each.regions.some(region => region.tables > 1) && badge('muted', 'shares a region'))},
     ...nodes.map(({id}) => ({title: nodeName(id), kind: 'number', cell: each => onNode(each.regions, id)})),
-    {title: 'Size', kind: 'number', cell: each => bytes(sum(each.regions, region => region.bytes))},
+    {title: 'Table size', kind: 'number', cell: each => bytes(sizes.get(each.key)?.tableBytes)},
+    {title: 'Index size', kind: 'number', cell: each => bytes(sizes.get(each.key)?.indexBytes)},
     {title: 'Requests/s', kind: 'number', cell: each => [count(each.requests), meter(each.requests / busiest)]},
   ], tables.filter(each => listed.has(each)), each => expanded.has(each.key) && regionTable(each.regions, nodes)),
   tables.length > listed.size && empty(`${plural(tables.length - listed.size, 'quieter table')} left out.`)];
@@ -92,7 +114,8 @@ function render({nodes, tables, problem}) {
   return [
     h('div.grid.medium', nodes.map(nodeCard)),
     card('Regions by table',
-      'Leaders / replicas per node. Size and load are those of whole regions, which may also hold other tables or the catalog.',
+      'Leaders / replicas per node. Load is that of whole regions, which may also hold other tables or the catalog.',
+      sizesProblem && h('p.note', `The sizes cannot be read: ${sizesProblem}.`),
       problem ? empty(`The regions cannot be listed: ${problem}.`) : tablesTable(tables, nodes)),
   ];
 }

@@ -4,6 +4,7 @@ import {button, card, count, decimal, duration, empty, expander, fact, meter, ta
 
 const expanded = expander();
 let order = 'total';
+let search = '';
 
 const millis = value => duration(value / 1000);
 const keyOf = row => JSON.stringify([row.user, row.database, row.id]);
@@ -30,7 +31,9 @@ function statement(row) {
 
 function render(rows) {
   return [card('Statements', 'The top 100 of pg_stat_statements, from all nodes. Select one for its plan.',
-    rows.length === 0 ? empty('No statement has run yet.') : table([
+    h('input', {type: 'search', 'data-input': 'search', value: search, maxlength: 200,
+      placeholder: 'Search the text of all statements', 'aria-label': 'Search statements'}),
+    rows.length === 0 ? empty(search ? 'No statement contains this text.' : 'No statement has run yet.') : table([
       {title: 'Statement', kind: 'fill', cell: statement},
       sortable('calls', 'Calls', row => count(row.calls)),
       sortable('errors', 'Errors', row => h(row.errors ? 'span.bad' : 'span.muted', count(row.errors))),
@@ -43,7 +46,7 @@ function render(rows) {
 
 export default {
   title: 'Statements',
-  load: () => get(`statements?order=${order}`),
+  load: () => get(`statements?order=${order}&search=${encodeURIComponent(search.toWellFormed())}`),
   render,
-  actions: {toggle: expanded.toggle, sort: key => { order = key; }},
+  actions: {toggle: expanded.toggle, sort: key => { order = key; }, search: text => { search = text; }},
 };

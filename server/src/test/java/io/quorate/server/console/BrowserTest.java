@@ -63,6 +63,13 @@ final class BrowserTest {
             browser.click("//button[contains(., 'SELECT customer')]");
             assertThat(browser.await("Recent plan")).contains("Scan on orders");
             assertShownAsText(browser, "statements");
+            browser.type("//input[@type='search']", MARKUP + " nowhere");
+            browser.await("No statement contains this text");
+            assertThat(browser.evaluate("document.getElementById('injected')").isNull()).isTrue();
+
+            browser.click("//a[.='Events']");
+            browser.await("node 3 started");
+            browser.screenshot("events");
 
             try (Connection other = cluster.connect(1, "quorate", "secret")) {
                 String update = "UPDATE " + table + " SET v = 'b' WHERE id = 1";

@@ -17,7 +17,9 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,7 +34,14 @@ import org.postgresql.PGConnection;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class MonitoringTest {
     private static final List<String> PAGES =
-            List.of("session", "overview", "regions", "statements", "transactions");
+            List.of(
+                    "session",
+                    "overview",
+                    "regions",
+                    "sizes",
+                    "statements",
+                    "transactions",
+                    "events");
 
     private ServedCluster cluster;
     private Connection first;
@@ -147,7 +156,12 @@ final class MonitoringTest {
                     .contains("SELECT DISTINCT query")
                     .doesNotContain("CREATE TABLE");
             assertThat(cluster.get("/api/overview", login).status()).isEqualTo(403);
-            assertThat(cluster.get("/api/regions", login).status()).isEqualTo(403);
+            for (String page : List.of("regions", "sizes", "events")) {
+                assertThat(cluster.get("/api/" + page, login).status()).isEqualTo(403);
+            }
+            assertThat(cluster.get("/api/statements?search=CREATE+TABLE", login).json()).isEmpty();
+            assertThatThrownBy(() -> run(ann, "SELECT * FROM quorate_internal.events"))
+                    .hasMessageContaining("permission denied");
 
             run(first, "GRANT pg_monitor TO ann");
             assertThat(run(ann, texts)).anyMatch(row -> row.startsWith("CREATE TABLE"));
@@ -201,12 +215,63 @@ final class MonitoringTest {
         assertThat(overview.at("/health/level").asText()).isEqualTo("HEALTHY");
         assertThat(overview.get("nodes")).hasSize(3);
         assertThat(overview.at("/nodes/0/cpuPercent").asInt(-1)).isBetween(0, 100);
+        assertThat(overview.at("/nodes/1/host/memoryBytes").asLong()).isPositive();
+        assertThat(overview.at("/nodes/1/unavailable").asInt(-1)).isZero();
         assertThat(cluster.get("/api/regions", superuser).json())
                 .filteredOn(row -> row.get("table").asText().equals("t"))
                 .extracting(row -> row.get("replicas").asText())
                 .containsExactly("1,2,3", "1,2,3");
         assertThat(run(first, "SELECT query FROM pg_stat_statements"))
                 .noneMatch(query -> query.contains("table_regions"));
+    }
+
+    @Test
+    void statementsAreFoundByPlainText() throws SQLException, IOException {
+        run(first, "SELECT 1 AS \"Needle's 100%\"");
+        assertThat(
+                        cluster.get("/api/statements?search=nEEDLE%27s+100%25", superuser)
+                                .json()
+                                .findValuesAsText("query"))
+                .containsExactly("SELECT $1 AS \"Needle's 100%\"");
+        assertThat(cluster.get("/api/statements?search=Needle%25", superuser).json()).isEmpty();
+        for (String wrong : List.of("%00", "x".repeat(201))) {
+            assertThat(cluster.get("/api/statements?search=" + wrong, superuser).status())
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void tablesOfOneRegionHaveSizesOfTheirOwn() throws SQLException, IOException {
+        run(
+                first,
+                "CREATE TABLE hollow (id int PRIMARY KEY)",
+                "CREATE TABLE filled (id int PRIMARY KEY, v text UNIQUE)",
+                "INSERT INTO filled SELECT i, md5(i::text) FROM generate_series(1, 2000) i");
+        Map<String, JsonNode> sizes = new HashMap<>();
+        cluster.get("/api/sizes", superuser)
+                .json()
+                .forEach(row -> sizes.put(row.get("table").asText(), row));
+        assertThat(sizes.get("filled").get("tableBytes").asLong()).isGreaterThan(10_000);
+        assertThat(sizes.get("filled").get("indexBytes").asLong()).isGreaterThan(10_000);
+        assertThat(sizes.get("hollow").get("tableBytes").asLong(-1)).isZero();
+    }
+
+    @Test
+    void readinessFailsBeforeADrainTouchesClients() throws SQLException, IOException {
+        run(second, "ALTER NODE 1 DRAIN DELAY 100000");
+        try (Connection late = cluster.connect(0, "quorate", "secret")) {
+            assertThat(cluster.get("/health/ready").body()).contains("the node is draining");
+            assertThat(late.isValid(0)).isTrue();
+            assertThat(cluster.get("/api/overview", superuser).json().at("/health/level").asText())
+                    .isEqualTo("DEGRADED");
+        } finally {
+            run(second, "ALTER NODE 1 RESUME");
+        }
+        assertThat(cluster.get("/health/ready").status()).isEqualTo(200);
+        assertThat(cluster.get("/api/events", superuser).json().findValuesAsText("message"))
+                .containsSubsequence(
+                        "node 1 serves again: the drain was cancelled", "node 1 is draining")
+                .anyMatch(message -> message.startsWith("node 3 started"));
     }
 
     @Test

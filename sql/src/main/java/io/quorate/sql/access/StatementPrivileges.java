@@ -187,7 +187,8 @@ public final class StatementPrivileges {
             case UtilityStatement.Checkpoint _ ->
                     throw Principal.refusal(
                             "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
-            case UtilityStatement.AlterNode _ -> throw superuserOnly("run ALTER NODE");
+            case UtilityStatement.AlterNode _, UtilityStatement.DrainNode _ ->
+                    throw superuserOnly("run ALTER NODE");
             default -> throw superuserOnly("run this statement");
         }
     }

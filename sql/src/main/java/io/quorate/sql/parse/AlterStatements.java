@@ -66,11 +66,29 @@ final class AlterStatements {
     private Statement node(int position) {
         tokens.next();
         int node = tokens.integer();
+        if (tokens.acceptWord("resume")) {
+            return new UtilityStatement.DrainNode(node, true, null, null, null, position);
+        }
+        if (tokens.acceptWord("drain")) {
+            Integer delay = tokens.acceptWord("delay") ? tokens.integer() : null;
+            Integer connections = timeout("connection");
+            Integer transactions = timeout("transaction");
+            return new UtilityStatement.DrainNode(
+                    node, false, delay, connections, transactions, position);
+        }
         boolean decommission = tokens.acceptWord("decommission");
         if (!decommission) {
             tokens.expectWord("recommission");
         }
         return new UtilityStatement.AlterNode(node, decommission, position);
+    }
+
+    private @Nullable Integer timeout(String keyword) {
+        if (!tokens.accept(keyword)) {
+            return null;
+        }
+        tokens.expectWord("timeout");
+        return tokens.integer();
     }
 
     /// ALTER of a kind that Quorate knows by its words only.

@@ -63,11 +63,7 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
     private @Nullable Long ofRelation(long oid, boolean own, boolean indexes) {
         TableDescriptor table = schema.table(oid);
         if (table != null) {
-            return sum(
-                    table.indexes().stream()
-                            .filter(index -> index.primary() ? own : indexes)
-                            .map(index -> Keys.ofIndex(table, index))
-                            .toList());
+            return ofTable(table, own, indexes);
         }
         for (TableDescriptor owner : schema.tables()) {
             IndexDescriptor index = owner.index(oid);
@@ -81,6 +77,14 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
                         || schema.sequence(oid) != null
                         || schema.systemViews().stream().anyMatch(view -> view.oid() == oid);
         return exists ? 0L : null;
+    }
+
+    @Nullable Long ofTable(TableDescriptor table, boolean own, boolean indexes) {
+        return sum(
+                table.indexes().stream()
+                        .filter(index -> index.primary() ? own : indexes)
+                        .map(index -> Keys.ofIndex(table, index))
+                        .toList());
     }
 
     private @Nullable Long ofDatabase(Object nameOrOid) {

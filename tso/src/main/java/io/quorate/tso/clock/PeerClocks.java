@@ -4,6 +4,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Topic;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.event.Events;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock.Offsets;
@@ -216,6 +217,11 @@ public final class PeerClocks implements AutoCloseable {
                                         + " node={} offset_ms={}",
                                 node,
                                 millis);
+                        Events.warning(
+                                env,
+                                "clock",
+                                "the clock of node %d is off by %d ms"
+                                        .formatted(node.value(), millis));
                     } else if (Math.abs(millis) <= WARNING_OFFSET_MILLIS / 2
                             && warned.remove(node)) {
                         log.info("a node's clock agrees with the cluster's again node={}", node);

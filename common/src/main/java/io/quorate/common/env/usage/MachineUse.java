@@ -76,7 +76,7 @@ public final class MachineUse {
     }
 
     /// Empty where the system has no such file.
-    private static List<String> lines(String file, String prefix) {
+    static List<String> lines(String file, String prefix) {
         try {
             return Files.readAllLines(Path.of(file)).stream()
                     .filter(line -> line.startsWith(prefix))

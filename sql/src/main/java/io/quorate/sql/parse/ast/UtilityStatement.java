@@ -137,6 +137,16 @@ public sealed interface UtilityStatement extends Statement {
     /// `ALTER NODE 4 DECOMMISSION`, or `RECOMMISSION`: Quorate's own.
     record AlterNode(int node, boolean decommission, int position) implements UtilityStatement {}
 
+    /// `ALTER NODE 4 DRAIN [DELAY n] [CONNECTION TIMEOUT n] [TRANSACTION TIMEOUT n]`, or `RESUME`: Quorate's own.
+    record DrainNode(
+            int node,
+            boolean resume,
+            @Nullable Integer delaySeconds,
+            @Nullable Integer connectionSeconds,
+            @Nullable Integer transactionSeconds,
+            int position)
+            implements UtilityStatement {}
+
     /// `DO [LANGUAGE l] $$…$$`.
     record Do(@Nullable Name language, String code, int position) implements UtilityStatement {}
 

@@ -36,7 +36,8 @@ final class BodyRules {
                                     + " is not allowed in a function");
             case UtilityStatement.Vacuum vacuum when vacuum.vacuum() ->
                     throw notInFunction("VACUUM");
-            case UtilityStatement.AlterNode _ -> throw notInFunction("ALTER NODE");
+            case UtilityStatement.AlterNode _, UtilityStatement.DrainNode _ ->
+                    throw notInFunction("ALTER NODE");
             case SessionStatement.Discard discard
                     when discard.kind() == SessionStatement.DiscardKind.ALL ->
                     throw notInFunction("DISCARD ALL");

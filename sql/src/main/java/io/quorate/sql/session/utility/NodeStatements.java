@@ -1,5 +1,8 @@
 package io.quorate.sql.session.utility;
 
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -8,6 +11,7 @@ import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.ddl.region.TableReplicas;
+import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.type.SqlType;
@@ -17,6 +21,7 @@ import io.quorate.tso.internal.ClusterClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// SHOW NODES and ALTER NODE.
@@ -37,12 +42,22 @@ final class NodeStatements {
                     OutputColumn.computed("oracle_offset_ms", SqlType.INT8),
                     OutputColumn.computed("under_replicated", SqlType.INT4),
                     OutputColumn.computed("cpu_percent", SqlType.INT4),
-                    OutputColumn.computed("disk_percent", SqlType.INT4));
+                    OutputColumn.computed("disk_percent", SqlType.INT4),
+                    OutputColumn.computed("unavailable", SqlType.INT4),
+                    OutputColumn.computed("connections", SqlType.INT4),
+                    OutputColumn.computed("memory_bytes", SqlType.INT8),
+                    OutputColumn.computed("memory_max_bytes", SqlType.INT8),
+                    OutputColumn.computed("disk_free_bytes", SqlType.INT8),
+                    OutputColumn.computed("version", SqlType.TEXT));
 
+    private static final long CALL_NANOS = 10_000_000_000L;
+
+    private final Env env;
     private final ClusterMeta meta;
     private final TransactionState transactions;
 
-    NodeStatements(ClusterMeta meta, TransactionState transactions) {
+    NodeStatements(Env env, ClusterMeta meta, TransactionState transactions) {
+        this.env = env;
         this.meta = meta;
         this.transactions = transactions;
     }
@@ -59,7 +74,9 @@ final class NodeStatements {
             NodeRecord node = status.node();
             boolean answers = health.state().isAnswering();
             Integer underReplicated = health.underReplicated();
+            Integer unavailable = health.unavailable();
             NodeHealth.Use use = health.use();
+            NodeHealth.Host host = health.host();
             ClusterClock.Offsets offsets = clocks.get(node.id());
             rows.add(
                     new @Nullable Object[] {
@@ -77,13 +94,71 @@ final class NodeStatements {
                         offsets == null ? null : offsets.oracleMillis(),
                         underReplicated == null ? null : underReplicated.longValue(),
                         use == null ? null : (long) use.cpuPercent(),
-                        use == null ? null : (long) use.diskPercent()
+                        use == null ? null : (long) use.diskPercent(),
+                        unavailable == null ? null : unavailable.longValue(),
+                        host == null ? null : (long) host.connections(),
+                        host == null ? null : host.memoryBytes(),
+                        host == null ? null : host.memoryBytesMax(),
+                        host == null ? null : host.diskFreeBytes(),
+                        host == null ? null : host.release()
                     });
         }
         return new UtilityResult.Rows(rows, "SHOW");
     }
 
+    /// Returns once the node has begun. Needs no majority.
+    String drain(UtilityStatement.DrainNode drain) {
+        requireOwnTransaction();
+        NodeRecord node =
+                drain.node() < 1 ? null : membership().map().nodes().get(new NodeId(drain.node()));
+        if (node == null || !node.isMember()) {
+            throw undefined(drain.node());
+        }
+        if (node.versions().newest() < DrainWire.FIRST_CLUSTER_VERSION) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "the release of node " + drain.node() + " cannot drain")
+                    .withHint("Stop it with SIGTERM, which hands over its leaders.");
+        }
+        DrainWire.Request request =
+                drain.resume()
+                        ? DrainWire.Request.RESUME
+                        : new DrainWire.Request(
+                                true,
+                                Objects.requireNonNullElse(drain.delaySeconds(), 0),
+                                Objects.requireNonNullElse(
+                                        drain.connectionSeconds(), DrainWire.TIMEOUT_SECONDS),
+                                Objects.requireNonNullElse(
+                                        drain.transactionSeconds(), DrainWire.TIMEOUT_SECONDS));
+        CallResult<Boolean> result =
+                env.network().call(node.id(), DrainWire.SERVICE, request, CALL_NANOS);
+        Cancellation.check();
+        if (result instanceof CallResult.Answered<Boolean>(Boolean isTaken) && isTaken) {
+            return "ALTER NODE";
+        }
+        throw new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "node " + drain.node() + " does not answer, or is starting or stopping")
+                .withHint("SHOW NODES has its state.");
+    }
+
     String alter(UtilityStatement.AlterNode alter) {
+        requireOwnTransaction();
+        ClusterNodes membership = membership();
+        if (alter.node() < 1
+                || !membership.currentMap().nodes().containsKey(new NodeId(alter.node()))) {
+            throw undefined(alter.node());
+        }
+        NodeId node = new NodeId(alter.node());
+        if (alter.decommission()) {
+            membership.decommission(node, TableReplicas.maxOf(transactions.schema().catalog()));
+        } else {
+            membership.recommission(node);
+        }
+        return "ALTER NODE";
+    }
+
+    private void requireOwnTransaction() {
         if (transactions.isExplicit()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
@@ -94,20 +169,11 @@ final class NodeStatements {
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute ALTER NODE in a read-only transaction");
         }
-        ClusterNodes membership = membership();
-        if (alter.node() < 1
-                || !membership.currentMap().nodes().containsKey(new NodeId(alter.node()))) {
-            throw new QuorateException(
-                            ErrorCode.UNDEFINED_OBJECT, "node " + alter.node() + " does not exist")
-                    .withHint("SHOW NODES lists the nodes.");
-        }
-        NodeId node = new NodeId(alter.node());
-        if (alter.decommission()) {
-            membership.decommission(node, TableReplicas.maxOf(transactions.schema().catalog()));
-        } else {
-            membership.recommission(node);
-        }
-        return "ALTER NODE";
+    }
+
+    private static QuorateException undefined(int node) {
+        return new QuorateException(ErrorCode.UNDEFINED_OBJECT, "node " + node + " does not exist")
+                .withHint("SHOW NODES lists the nodes.");
     }
 
     private ClusterNodes membership() {

@@ -100,7 +100,7 @@ public final class StatementDispatcher implements ClientStatements {
         cursors = new CursorStatements(transactions, portals, memory, openCursors);
         prepared = new PrepareStatements(session, planner, runner, named);
         explanations = new Explanations(session, portals, cachedPlans, prepared, services.env());
-        nodes = new NodeStatements(services.meta(), transactions);
+        nodes = new NodeStatements(services.env(), services.meta(), transactions);
         copies = new CopyStatements(session, planner, runner);
         calls = new CallStatements(functions, planner, runner);
     }
@@ -275,6 +275,7 @@ public final class StatementDispatcher implements ClientStatements {
             case SessionStatement.ShowRegions show -> showRegions(show.table());
             case SessionStatement.ShowNodes _ -> nodes.show();
             case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));
+            case UtilityStatement.DrainNode drain -> done(nodes.drain(drain));
             case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
             case UtilityStatement.Do code -> done(runBlock(code, context));
             case UtilityStatement.Call call -> calls.run(call, handle, values, context);

@@ -73,6 +73,26 @@ class NodeHealthSimTest extends SqlOnNodes {
         servesWithoutSecond();
     }
 
+    @Test
+    void groupsAreUnavailableOnlyWithoutAMajority() {
+        awaitAllLive();
+        world.machine(THIRD).kill();
+        world.runFor(Duration.ofSeconds(10));
+        assertThat(unavailable()).isZero();
+
+        world.machine(new NodeId(2)).kill();
+        await("the oracle and the region are unavailable", () -> unavailable() == 2);
+
+        world.machine(THIRD).restart();
+        await("they have leaders again", () -> unavailable() == 0);
+    }
+
+    private int unavailable() {
+        return health().stream()
+                .mapToInt(node -> Objects.requireNonNullElse(node.unavailable(), 0))
+                .sum();
+    }
+
     private void servesWithoutSecond() {
         world.machine(new NodeId(2)).pause();
         await("every region commits", () -> sql(1, "UPDATE t SET id = id").isEmpty());

@@ -1,0 +1,128 @@
+package io.quorate.server.cli;
+
+import io.quorate.server.status.ClusterStatus;
+import io.quorate.sql.internal.DrainWire;
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `quorate drain`: begins a drain and watches it. The node does the work, so the command may be interrupted and run again.
+@Command(
+        name = "drain",
+        description = "Moves clients and leaders off a node, so that it can be stopped.",
+        mixinStandardHelpOptions = true)
+final class DrainCommand implements Callable<Integer> {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    @Spec private @Nullable CommandSpec spec;
+
+    @Mixin private ClusterOptions cluster = new ClusterOptions();
+
+    @Parameters(paramLabel = "N", description = "the node's number, as `quorate status` shows it")
+    private int node;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "SECONDS",
+            description =
+                    "time for load balancers to see the failing readiness check (default: ${DEFAULT-VALUE})")
+    private int delaySeconds;
+
+    @Option(
+            names = "--connection-timeout",
+            paramLabel = "SECONDS",
+            description = "time for pools to move their connections (default: ${DEFAULT-VALUE})")
+    private int connectionSeconds = DrainWire.TIMEOUT_SECONDS;
+
+    @Option(
+            names = "--transaction-timeout",
+            paramLabel = "SECONDS",
+            description = "further time for transactions to finish (default: ${DEFAULT-VALUE})")
+    private int transactionSeconds = DrainWire.TIMEOUT_SECONDS;
+
+    @Option(names = "--force", description = "also while other nodes or replicas are missing")
+    private boolean force;
+
+    @Option(names = "--cancel", description = "let a draining or drained node serve again")
+    private boolean cancel;
+
+    private String shown = "";
+
+    @Override
+    public Integer call() throws SQLException {
+        if (node < 1) {
+            throw new IllegalStateException("a node's number is 1 or more, not " + node);
+        }
+        if (delaySeconds < 0 || connectionSeconds < 0 || transactionSeconds < 0) {
+            throw new IllegalStateException("--delay and the timeouts are 0 or more seconds");
+        }
+        try (Connection connection = cluster.connect();
+                Statement statement = connection.createStatement()) {
+            if (cancel) {
+                statement.execute("ALTER NODE " + node + " RESUME");
+                show("node " + node + " serves clients");
+                return 0;
+            }
+            String risk = force ? null : ClusterStatus.read(connection).riskOfStopping(node);
+            if (risk != null) {
+                throw new IllegalStateException(
+                        "stopping node %d is not safe now: %s. Wait until `quorate status` says healthy, or give --force"
+                                .formatted(node, risk));
+            }
+            statement.execute(
+                    "ALTER NODE "
+                            + node
+                            + " DRAIN DELAY "
+                            + delaySeconds
+                            + " CONNECTION TIMEOUT "
+                            + connectionSeconds
+                            + " TRANSACTION TIMEOUT "
+                            + transactionSeconds);
+            while (!isDrained(ClusterStatus.read(connection))) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        }
+        show("node " + node + " is drained and can be stopped");
+        return 0;
+    }
+
+    /// Shows the progress.
+    private boolean isDrained(ClusterStatus status) {
+        Object liveness = status.get(node, "liveness");
+        if (Objects.equals(liveness, "drained")) {
+            return true;
+        }
+        if (!Objects.equals(liveness, "draining")) {
+            throw new IllegalStateException(
+                    "the drain of node %d did not finish: the node is %s"
+                            .formatted(node, Objects.requireNonNullElse(liveness, "removed")));
+        }
+        Object connections = status.get(node, "connections");
+        show(
+                Objects.equals(connections, 0)
+                        ? "node " + node + ": no connections left"
+                        : "node " + node + ": waiting for connections (" + connections + ")");
+        return false;
+    }
+
+    private void show(String progress) {
+        if (!progress.equals(shown)) {
+            shown = progress;
+            PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+            out.println(progress);
+            out.flush();
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.quorate.server.monitor;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.env.Tasks.Task;
+import io.quorate.common.event.Events;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
+import io.quorate.tso.api.ClusterNodes;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/// Turns changes of membership, liveness, the cluster version and the oracle's leader into events, and saves the node's
+/// events, once a second.
+///
+/// Every node sees these changes. So that each is listed once, only the live node with the lowest id records them; in a
+/// partition that is one node on each side.
+final class EventWatch {
+    private static final long ROUND_NANOS = 1_000_000_000L;
+
+    private final Env env;
+    private final ClusterNodes cluster;
+    private final BooleanSupplier leadsOracle;
+    private final EventFile file;
+    private final Promise<Boolean> closed = new Promise<>();
+    private final Task watcher;
+
+    // Owned by the watcher.
+    private final Map<NodeId, NodeStatus> seen = new HashMap<>();
+    private final Set<NodeId> lost = new HashSet<>();
+    private int version;
+    private boolean ledOracle;
+
+    EventWatch(Env env, ClusterNodes cluster, BooleanSupplier leadsOracle) {
+        this.env = env;
+        this.cluster = cluster;
+        this.leadsOracle = leadsOracle;
+        file = new EventFile(env);
+        file.load();
+        cluster.status().forEach(status -> seen.put(status.node().id(), status));
+        version = cluster.map().version();
+        Events.info(env, "node", name(env.node()) + " started, version " + Release.version());
+        watcher = env.tasks().startLoop("events", this::watch);
+    }
+
+    void close() {
+        closed.complete(true);
+        watcher.join();
+    }
+
+    private void watch() {
+        while (closed.await(env, ROUND_NANOS) == null) {
+            env.tasks().attempt("events", this::round);
+        }
+        Events.info(env, "node", name(env.node()) + " stopped");
+        file.saveIfChanged();
+    }
+
+    private void round() {
+        List<NodeStatus> nodes = cluster.status();
+        boolean records =
+                nodes.stream()
+                        .filter(status -> status.liveness() == Liveness.LIVE)
+                        .noneMatch(status -> status.node().id().compareTo(env.node()) < 0);
+        for (NodeStatus now : nodes) {
+            NodeRecord node = now.node();
+            NodeStatus before = seen.put(node.id(), now);
+            if (records && (before == null || before.node().state() != node.state())) {
+                Events.info(env, "membership", name(node.id()) + " is " + node.state().label());
+            }
+            if (before != null && node.isMember() && before.liveness() != now.liveness()) {
+                noteLiveness(node.id(), now.liveness(), records);
+            }
+        }
+        int versionNow = cluster.map().version();
+        if (records && versionNow != version) {
+            Events.info(env, "upgrade", "the cluster version is " + versionNow);
+        }
+        version = versionNow;
+        boolean leads = leadsOracle.getAsBoolean();
+        if (leads && !ledOracle) {
+            Events.info(env, "leader", name(env.node()) + " leads the timestamp oracle");
+        }
+        ledOracle = leads;
+        file.saveIfChanged();
+    }
+
+    /// The node that recorded a loss also records the return. A first heartbeat is no event.
+    private void noteLiveness(NodeId node, Liveness now, boolean records) {
+        if (now == Liveness.LIVE) {
+            if (lost.remove(node)) {
+                Events.info(env, "liveness", name(node) + " answers again");
+            }
+        } else if (records) {
+            lost.add(node);
+            Events.warning(
+                    env,
+                    "liveness",
+                    name(node) + (now == Liveness.DEAD ? " is dead" : " is unreachable"));
+        }
+    }
+
+    private static String name(NodeId node) {
+        return "node " + node.value();
+    }
+}

@@ -1,0 +1,148 @@
+package io.quorate.server.status;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.server.monitor.Health.Level;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The result of SHOW NODES, and what it says of the cluster. An older release has fewer columns.
+///
+/// @param nodes each by column name, in the order of the columns
+public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
+    private static final String CLUSTER_VERSION = "cluster_version";
+    private static final String BYTES = "_bytes";
+    private static final Set<String> SILENT = Set.of("unreachable", "dead");
+
+    public static ClusterStatus read(Connection connection) throws SQLException {
+        List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SHOW NODES")) {
+            while (rows.next()) {
+                Map<String, @Nullable Object> node = new LinkedHashMap<>();
+                for (int column = 1; column <= rows.getMetaData().getColumnCount(); column++) {
+                    node.put(rows.getMetaData().getColumnName(column), rows.getObject(column));
+                }
+                nodes.add(node);
+            }
+        }
+        return new ClusterStatus(nodes);
+    }
+
+    public Level level() {
+        List<String> members = liveness();
+        long silent = members.stream().filter(SILENT::contains).count();
+        if (sum("unavailable") > 0 || 2 * silent >= members.size()) {
+            return Level.UNAVAILABLE;
+        }
+        return live() < members.size() || sum("under_replicated") > 0
+                ? Level.DEGRADED
+                : Level.HEALTHY;
+    }
+
+    /// A column of a node's row; null also if there is no such node.
+    public @Nullable Object get(int node, String column) {
+        for (Map<String, @Nullable Object> row : nodes) {
+            if (row.get("node") instanceof Integer id && id == node) {
+                return row.get(column);
+            }
+        }
+        return null;
+    }
+
+    /// Why stopping the node could make regions unavailable; null if nothing says so.
+    public @Nullable String riskOfStopping(int node) {
+        for (Map<String, @Nullable Object> row : nodes) {
+            if (row.get("node") instanceof Integer id
+                    && id != node
+                    && row.get("liveness") instanceof String liveness
+                    && !liveness.equals("live")) {
+                return "node " + id + " is " + liveness;
+            }
+        }
+        long lacking = sum("under_replicated") + sum("unavailable");
+        return lacking == 0 ? null : "regions lack replicas that are up to date (" + lacking + ")";
+    }
+
+    public String json() throws JsonProcessingException {
+        Map<String, @Nullable Object> all = new LinkedHashMap<>();
+        all.put("health", label());
+        all.put("members", liveness().size());
+        all.put("live", live());
+        all.put("under_replicated", sum("under_replicated"));
+        all.put("unavailable", sum("unavailable"));
+        all.put(CLUSTER_VERSION, nodes.getFirst().get(CLUSTER_VERSION));
+        all.put("nodes", nodes);
+        return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(all);
+    }
+
+    /// A table, and two lines of summary.
+    public List<String> lines() {
+        List<StringBuilder> table = new ArrayList<>();
+        for (int row = 0; row <= nodes.size(); row++) {
+            table.add(new StringBuilder());
+        }
+        for (String column : nodes.getFirst().keySet()) {
+            if (column.equals(CLUSTER_VERSION)) {
+                continue;
+            }
+            List<String> cells = new ArrayList<>(List.of(column.replace(BYTES, "")));
+            nodes.forEach(node -> cells.add(text(column, node.get(column))));
+            int width = cells.stream().mapToInt(String::length).max().orElse(0) + 2;
+            for (int row = 0; row < cells.size(); row++) {
+                table.get(row).append(cells.get(row)).repeat(' ', width - cells.get(row).length());
+            }
+        }
+        List<String> lines = new ArrayList<>();
+        table.forEach(line -> lines.add(line.toString().stripTrailing()));
+        lines.add(
+                "%d of %d members live, cluster version %s"
+                        .formatted(
+                                live(), liveness().size(), nodes.getFirst().get(CLUSTER_VERSION)));
+        lines.add(
+                "%s: %d under-replicated and %d unavailable regions"
+                        .formatted(label(), sum("under_replicated"), sum("unavailable")));
+        return lines;
+    }
+
+    private static String text(String column, @Nullable Object value) {
+        if (column.endsWith(BYTES) && value instanceof Long bytes) {
+            return bytes < 10L << 30 ? (bytes >> 20) + "MiB" : (bytes >> 30) + "GiB";
+        }
+        return value == null ? "" : value.toString();
+    }
+
+    private String label() {
+        return level().name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Of each member. Joining and removed nodes have none.
+    private List<String> liveness() {
+        List<String> states = new ArrayList<>();
+        for (Map<String, @Nullable Object> row : nodes) {
+            if (row.get("liveness") instanceof String liveness) {
+                states.add(liveness);
+            }
+        }
+        return states;
+    }
+
+    private long live() {
+        return liveness().stream().filter("live"::equals).count();
+    }
+
+    private long sum(String column) {
+        return nodes.stream()
+                .mapToLong(row -> row.get(column) instanceof Integer count ? count : 0)
+                .sum();
+    }
+}

@@ -1,0 +1,5 @@
+/// The verdict and the output of `quorate status`.
+@NullMarked
+package io.quorate.server.status;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,52 @@
+package io.quorate.server.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.monitor.Health.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ClusterStatusTest {
+    @Test
+    void theWorstFactDecides() {
+        assertThat(of("live", "live", "live").level()).isEqualTo(Level.HEALTHY);
+        assertThat(of("live", "removed", "removed").level()).isEqualTo(Level.HEALTHY);
+        assertThat(of("live", "drained", "recovering").level()).isEqualTo(Level.DEGRADED);
+        assertThat(of("live", "live", "dead").level()).isEqualTo(Level.DEGRADED);
+        assertThat(of("live", "unreachable", "dead").level()).isEqualTo(Level.UNAVAILABLE);
+
+        ClusterStatus status = of("live", "live", "live");
+        status.nodes().get(1).put("under_replicated", 2);
+        assertThat(status.level()).isEqualTo(Level.DEGRADED);
+        status.nodes().get(2).put("unavailable", 1);
+        assertThat(status.lines())
+                .endsWith("unavailable: 2 under-replicated and 1 unavailable regions");
+    }
+
+    @Test
+    void aNodeMayStopOnlyWhileTheOthersAreWhole() {
+        assertThat(of("live", "draining", "removed").riskOfStopping(2)).isNull();
+        assertThat(of("live", "draining", "live").riskOfStopping(1))
+                .isEqualTo("node 2 is draining");
+        ClusterStatus status = of("live", "live", "live");
+        status.nodes().get(0).put("under_replicated", 1);
+        assertThat(status.riskOfStopping(3)).contains("lack replicas");
+    }
+
+    /// With only the columns that every release has.
+    private static ClusterStatus of(String... states) {
+        List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
+        for (String state : states) {
+            Map<String, @Nullable Object> node = new LinkedHashMap<>();
+            node.put("node", nodes.size() + 1);
+            node.put("liveness", state.equals("removed") ? null : state);
+            node.put("cluster_version", 2);
+            nodes.add(node);
+        }
+        return new ClusterStatus(nodes);
+    }
+}

@@ -1,0 +1,54 @@
+package io.quorate.sql.internal;
+
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.VersionedFields;
+import io.quorate.common.env.Network.Service;
+
+/// How ALTER NODE tells a node to drain or to resume (docs/internals/rpc.md).
+public final class DrainWire {
+    /// A node serves it if its release supports this cluster version, active or not: drains matter in a rolling upgrade.
+    public static final int FIRST_CLUSTER_VERSION = 3;
+
+    /// A drain admits connections with this `application_name` and does not wait for them, so that the command line can watch
+    /// or cancel it on the node itself.
+    public static final String ADMIN_APPLICATION = "quorate admin";
+
+    /// The default of both timeouts.
+    public static final int TIMEOUT_SECONDS = 30;
+
+    /// Answers false if the node is starting or stopping.
+    public static final Service<Request, Boolean> SERVICE =
+            new Service<>(
+                    "drain",
+                    new VersionedFields<>("a drain request", 1, Request::write, Request::read),
+                    new VersionedFields<Boolean>(
+                            "a drain reply",
+                            1,
+                            (isTaken, out) -> out.putBoolean(isTaken),
+                            ByteReader::getBoolean));
+
+    private DrainWire() {}
+
+    /// The periods follow each other.
+    ///
+    /// @param drains false to resume
+    /// @param delaySeconds in which only the readiness check fails
+    /// @param connectionSeconds in which clients may move their connections
+    /// @param transactionSeconds in which the remaining transactions may finish
+    public record Request(
+            boolean drains, int delaySeconds, int connectionSeconds, int transactionSeconds) {
+        public static final Request RESUME = new Request(false, 0, 0, 0);
+
+        private void write(ByteWriter out) {
+            out.putBoolean(drains);
+            out.putVarInt(delaySeconds);
+            out.putVarInt(connectionSeconds);
+            out.putVarInt(transactionSeconds);
+        }
+
+        private static Request read(ByteReader in) {
+            return new Request(in.getBoolean(), in.getVarInt(), in.getVarInt(), in.getVarInt());
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorate.sql.monitor;
+
+import io.quorate.common.codec.VersionedFields;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.Network.Service;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Parallel;
+import io.quorate.common.metrics.Event;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Gathers the recent events of all nodes. Needs no majority.
+public final class ClusterEvents {
+    private static final int FIRST_CLUSTER_VERSION = 3;
+    private static final long CALL_NANOS = 1_000_000_000L;
+    private static final Service<Boolean, List<Event>> SERVICE =
+            new Service<>(
+                    "cluster-events",
+                    new VersionedFields<>("a request for events", 1, (_, _) -> {}, _ -> true),
+                    Event.LIST);
+
+    private final Env env;
+    private final Supplier<List<NodeId>> nodes;
+
+    public ClusterEvents(Env env, Supplier<List<NodeId>> nodes) {
+        this.env = env;
+        this.nodes = nodes;
+        env.network().serve(SERVICE, (_, _) -> env.metrics().events().recent());
+    }
+
+    /// Newest first, of the nodes that answer within a second.
+    public List<Event> all() {
+        List<NodeId> asked =
+                env.clusterVersion() >= FIRST_CLUSTER_VERSION ? nodes.get() : List.of(env.node());
+        List<List<Event>> lists = Parallel.map(env, SERVICE.name(), asked, this::of);
+        Cancellation.check();
+        return lists.stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparingLong(Event::wallMillis))
+                .toList()
+                .reversed();
+    }
+
+    private List<Event> of(NodeId node) {
+        if (node.equals(env.node())) {
+            return env.metrics().events().recent();
+        }
+        return env.network().call(node, SERVICE, true, CALL_NANOS)
+                        instanceof CallResult.Answered<List<Event>>(List<Event> events)
+                ? events
+                : List.of();
+    }
+}
