@@ -1,0 +1,36 @@
+# promtool test rules alerts-test.yml
+rule_files: [alerts.yml]
+tests:
+  - name: a short restart is quiet, and a lost majority is not
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorate", instance="n1"}', values: 1x10}
+      - {series: 'up{job="quorate", instance="n2"}', values: 1 0 1 1 1 0x5}
+      - {series: 'up{job="quorate", instance="n3"}', values: 1x7 0x2}
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="QuorateNodeDown"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorateNodeDown"}', value: 2}
+          - {labels: '{alertname="QuorateMajorityDown"}', value: 1}
+
+  - name: a disk with a tenth left
+    interval: 1m
+    input_series:
+      - {series: 'quorate_server_disk_free_bytes{job="quorate", instance="n1"}', values: 10x15}
+      - {series: 'quorate_server_disk_size_bytes{job="quorate", instance="n1"}', values: 100x15}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: QuorateDiskLow
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorate, instance: n1}
+            exp_annotations:
+              summary: n1 has 10% of its disk left
+              description: Add space or nodes. Delete nothing in the data directory.

@@ -1,0 +1,121 @@
+# Alert rules for a cluster that Prometheus scrapes as the job "quorate". Adjust the thresholds to your load.
+groups:
+  - name: quorate-availability
+    rules:
+      - alert: QuorateNodeDown
+        expr: up{job="quorate"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          description: "Restart it. After ten minutes its replicas are rebuilt on other nodes."
+      - alert: QuorateMajorityDown
+        expr: avg by (job) (up{job="quorate"}) <= 0.5
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Half of the nodes or more do not answer"
+          description: "Restart them with their data."
+      - alert: QuorateRegionsUnavailable
+        expr: quorate_raftstore_unavailable_groups > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} sees no leader for {{ $value }} regions"
+          description: "Run quorate status on another node to tell an outage from a node that is cut off."
+      - alert: QuorateRegionsUnderReplicated
+        expr: sum by (job) (quorate_raftstore_under_replicated_groups) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} regions are under-replicated"
+          description: "Stop no further node until quorate status says healthy."
+      - alert: QuorateNodeRestarting
+        expr: changes(process_start_time_seconds{job="quorate"}[30m]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps restarting"
+          description: "Its log has the reason."
+      - alert: QuorateNodeLeftDrained
+        expr: quorate_server_draining == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has taken no clients for 30 minutes"
+          description: "Restart it, or run quorate drain --cancel."
+      - alert: QuorateClockOffset
+        expr: abs(quorate_tso_clock_offset_millis) > 500
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is off by {{ $value }} ms"
+          description: "Check NTP."
+
+  - name: quorate-storage
+    rules:
+      - alert: QuorateDiskLow
+        expr: quorate_server_disk_free_bytes / quorate_server_disk_size_bytes < 0.15
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
+          description: "Add space or nodes. Delete nothing in the data directory."
+      - alert: QuorateDiskFull
+        expr: quorate_raftstore_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} takes no new data"
+          description: "Add space, or drop or truncate tables."
+      - alert: QuorateLogCorrupt
+        expr: quorate_raftstore_quarantined_groups > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has replicas with a corrupt log"
+          description: "Check its disk, and keep the other nodes up."
+      - alert: QuorateWriteStalls
+        expr: increase(quorate_region_write_stalls_total[10m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Compaction on {{ $labels.instance }} does not keep up"
+          description: "Write less, or use a faster disk."
+      - alert: QuorateSlowSyncs
+        expr: histogram_quantile(0.99, rate(quorate_raftstore_fsync_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The p99 of log syncs on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+          description: "Commits wait for this disk."
+      # For a daily schedule. Without a schedule it stays quiet.
+      - alert: QuorateBackupOld
+        expr: min by (job) (quorate_server_backup_age_seconds) > 26 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last good backup is {{ $value | humanizeDuration }} old"
+          description: "The nodes' logs have the reason."
+
+  - name: quorate-sql
+    rules:
+      - alert: QuorateCommitsUnknown
+        expr: increase(quorate_txn_unknown_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Commits on {{ $labels.instance }} ended with an unknown outcome"
+          description: "Their clients got 08007, and must check before they retry."
+      - alert: QuorateStatementErrors
+        expr: sum by (job) (rate(quorate_sql_statement_errors_total[5m])) > 1 + 0.05 * sum by (job) (rate(quorate_sql_statement_seconds_count[5m]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 5 % of statements fail"
+          description: "Sort the statements in the console by errors."
+      - alert: QuorateSlowStatements
+        expr: histogram_quantile(0.99, sum by (job, le) (rate(quorate_sql_statement_seconds_bucket[5m]))) > 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The p99 of statements is {{ $value | humanizeDuration }}"
+          description: "Look at the statements and lock waits in the console."
