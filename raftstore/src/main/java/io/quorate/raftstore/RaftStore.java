@@ -439,6 +439,19 @@ public final class RaftStore implements Closeable {
         }
     }
 
+    /// Waits until the log durably holds every entry that regions have applied so far, and says that it is committed.
+    /// False if the time passed first, or a replica is being destroyed.
+    public boolean recordCommits(long timeoutNanos) {
+        for (RaftLoop loop : loops) {
+            Promise<Boolean> durable = new Promise<>();
+            loop.post(new LoopEvent.CommitsAsked(durable));
+            if (!Boolean.TRUE.equals(durable.await(env, timeoutNanos))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// The state of this store's disk. Whoever runs the storage engine updates it.
     public DiskReserve diskReserve() {
         return reserve;

@@ -11,18 +11,23 @@ final class Periodic {
     private final Promise<Boolean> stopped = new Promise<>();
     private final Tasks.Task task;
 
-    private Periodic(Env env, String name, long pauseNanos, Runnable round) {
+    private Periodic(Env env, String name, long pauseNanos, Runnable round, boolean syncsFiles) {
         Runnable rounds =
                 () -> {
                     while (stopped.await(env, pauseNanos) == null) {
                         env.tasks().attempt(name, () -> stopping.run(env, round));
                     }
                 };
-        task = env.tasks().start(name, rounds);
+        task = syncsFiles ? env.tasks().startLoop(name, rounds) : env.tasks().start(name, rounds);
     }
 
     static Periodic start(Env env, String name, long pauseNanos, Runnable round) {
-        return new Periodic(env, name, pauseNanos, round);
+        return new Periodic(env, name, pauseNanos, round, false);
+    }
+
+    /// On a thread of its own: a virtual thread would hold up its carrier while it waits for the disk.
+    static Periodic startSyncing(Env env, String name, long pauseNanos, Runnable round) {
+        return new Periodic(env, name, pauseNanos, round, true);
     }
 
     /// Cancels the waits of the current round and waits for its end.

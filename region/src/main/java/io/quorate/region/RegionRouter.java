@@ -31,6 +31,7 @@ import io.quorate.region.route.RegionSurvey;
 import io.quorate.region.route.Retries;
 import io.quorate.region.route.RouteCache;
 import io.quorate.region.split.PreSplitter;
+import io.quorate.tso.internal.MajorityHint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -197,7 +198,9 @@ public final class RegionRouter implements RegionClient {
         Cancellation.check();
         throw new QuorateException(
                         ErrorCode.CANNOT_CONNECT_NOW, "no node knows the region of a key")
-                .withHint("Check that most nodes are running and reach each other, then retry.");
+                .withHint(
+                        "Check that most nodes are running and reach each other, then retry."
+                                + MajorityHint.IF_LOST);
     }
 
     private static QuorateException oversized() {

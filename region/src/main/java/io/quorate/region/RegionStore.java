@@ -32,10 +32,14 @@ import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.RowCache;
+import io.quorate.region.closed.ClosedRecorder;
 import io.quorate.region.closed.QuietRegions;
 import io.quorate.region.closed.TimestampCloser;
 import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.internal.FreshCommit;
+import io.quorate.region.internal.maintenance.MaintenanceRequest;
+import io.quorate.region.maintenance.BackgroundChecks;
+import io.quorate.region.maintenance.StoreMaintenance;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.mvcc.RecordTimes;
@@ -54,6 +58,7 @@ import io.quorate.region.route.RegionServices;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -90,6 +95,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final ReclaimLoop reclaimLoop;
     private final EngineMonitor monitor;
     private final TimestampCloser closer;
+    private final StoreMaintenance maintenance;
     private final WriteThrottle throttle;
     private final StoreRanges ranges;
     private final MergedReplicas merged;
@@ -168,6 +174,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         new DeferredProposals(env),
                         new AtomicLong());
         closer = new TimestampCloser(context, replicas);
+        maintenance = new StoreMaintenance(env, groups, engine, replicas, this::resignAndDrop);
     }
 
     /// Makes the first region, which holds all keys, with these replicas. Every one of them is told
@@ -216,6 +223,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         QuietRegions quiet = new QuietRegions(context, replicas);
         env.network().serve(RegionServices.CLOSE, (_, request) -> quiet.close(request));
         env.network().serve(RegionServices.STATUS, (_, range) -> status(range));
+        env.network()
+                .serve(MaintenanceRequest.SERVICE, (_, request) -> maintenance.handle(request));
     }
 
     /// Starts the store's cluster-wide work, such as splits and reports to the directory, and returns its router.
@@ -235,12 +244,31 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 WriteThrottle.ANNOUNCE_NANOS,
                 () -> throttle.announce(management.nodes()));
         repeat("region-close", TimestampCloser.ROUND_NANOS, closer::round);
+        ClosedRecorder recorder = new ClosedRecorder(env, groups, replicas.values());
+        managers.add(
+                Periodic.startSyncing(
+                                env,
+                                "region-record-closed",
+                                ClosedRecorder.ROUND_NANOS,
+                                recorder::round)
+                        ::stop);
         KeyGroups current = key -> keyGroups.startOf(key);
         Splitter splitter = new Splitter(env, groups, replicas, management, current);
         repeat("region-split", management.split().roundNanos(), splitter::round);
         RegionRouter router = new RegionRouter(env, this, management.nodes(), management, current);
         serveMerges(management, splitter, new RegionLeaders(env, router));
         return router;
+    }
+
+    /// From now on the replicas of each region that is led here are compared once in that time, and a bad one is rebuilt.
+    /// Once, after [#manage].
+    public void checkReplicasEvery(Duration interval) {
+        Check.that(interval.toMillis() > 0, "an interval takes time");
+        BackgroundChecks checks = new BackgroundChecks(env, replicas.values(), interval.toMillis());
+        repeat(
+                "region-check",
+                Math.min(interval.toMillis(), BackgroundChecks.ROUND_NANOS / 1_000_000) * 1_000_000,
+                checks::round);
     }
 
     /// From now on automatic splits keep these groups whole where they can.
@@ -460,6 +488,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 .toList()
                 .forEach(Tasks.Task::join);
         closed = true;
+        maintenance.close();
         engine.stopWaiting();
         reclaimLoop.stop();
         monitor.stop();

@@ -8,6 +8,7 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.tso.internal.MajorityHint;
 import io.quorate.tso.oracle.LeaderTerm;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
@@ -78,7 +79,9 @@ final class OracleChannel {
                                 ErrorCode.CANNOT_CONNECT_NOW,
                                 "the timestamp oracle cannot be reached from node " + env.node())
                         .withDetail("Last try: " + why + ".")
-                        .withHint("A majority of the nodes must be up and connected.");
+                        .withHint(
+                                "A majority of the nodes must be up and connected."
+                                        + MajorityHint.IF_LOST);
             }
             if (hint == null || attempt % 2 == 1) {
                 Cancellation.sleep(env, backoffNanos / 2 + jitter(backoffNanos / 2));

@@ -160,12 +160,21 @@ public final class NodeDirectory {
 
     private void save() throws IOException {
         if (file != null) {
-            ByteWriter out = new ByteWriter();
-            out.putByte(VERSION);
-            out.putVarInt(self.value());
-            map.write(out);
-            file.replace(out);
+            save(file, self, map);
         }
+    }
+
+    /// Replaces the stored map of a node that is not running.
+    public static void store(Disk disk, NodeId node, ClusterMap map) throws IOException {
+        save(new WholeFile(disk, DIRECTORY, FILE), node, map);
+    }
+
+    private static void save(WholeFile file, NodeId node, ClusterMap map) throws IOException {
+        ByteWriter out = new ByteWriter();
+        out.putByte(VERSION);
+        out.putVarInt(node.value());
+        map.write(out);
+        file.replace(out);
     }
 
     private static QuorateException unusable(IOException cause) {

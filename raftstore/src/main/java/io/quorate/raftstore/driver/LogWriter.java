@@ -199,12 +199,15 @@ public final class LogWriter {
         if (stalled) {
             tasks.reversed().forEach(waiting::addFirst);
         } else {
-            lastSyncNanos = env.clock().nanos();
+            if (!batch.isEmpty()) {
+                lastSyncNanos = env.clock().nanos();
+            }
             Mail promises = new Mail();
             tasks.forEach(task -> promises.addAll(task.promises()));
             promises.send(env.network());
             for (WriteTask task : tasks) {
                 task.loop().written(task);
+                task.waiters().forEach(waiter -> waiter.complete(true));
             }
         }
         tidyUp();

@@ -87,5 +87,8 @@ public sealed interface LoopEvent {
 
     record ProgressAsked(Promise<List<ReplicaProgress>> promise) implements LoopEvent {}
 
+    /// See [io.quorate.raftstore.RaftStore#recordCommits].
+    record CommitsAsked(Promise<Boolean> durable) implements LoopEvent {}
+
     record Stop() implements LoopEvent {}
 }

@@ -2,6 +2,7 @@ package io.quorate.raftstore.driver;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
+import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.ProposeResult;
@@ -49,6 +50,10 @@ public final class RaftLoop {
     /// Those that fell asleep with entries in their log. They are woken for each look at it.
     private final Set<Replica> uncompacted = new LinkedHashSet<>();
 
+    /// The regions whose commit index may be ahead of the one in the log.
+    private final Set<Replica> unrecorded = new LinkedHashSet<>();
+
+    private final List<Promise<Boolean>> commitsAsked = new ArrayList<>();
     private final Mail outgoing = new Mail();
     private final AppendPacer pacer = new AppendPacer(outgoing);
     private long ticks;
@@ -244,6 +249,7 @@ public final class RaftLoop {
             case LoopEvent.ProgressAsked asked ->
                     asked.promise()
                             .complete(replicas.values().stream().map(Replica::progress).toList());
+            case LoopEvent.CommitsAsked asked -> commitsAsked.add(asked.durable());
             case LoopEvent.Stop _ -> stopping = true;
         }
     }
@@ -253,6 +259,7 @@ public final class RaftLoop {
         dirty.remove(replica);
         awake.remove(replica);
         uncompacted.remove(replica);
+        unrecorded.remove(replica);
         forgotten.accept(replica);
     }
 
@@ -315,11 +322,28 @@ public final class RaftLoop {
         WriteTask task = new WriteTask(this);
         for (Replica replica : dirty) {
             replica.work(task);
+            if (replica.hasUnrecordedCommit()) {
+                unrecorded.add(replica);
+            }
         }
         dirty.clear();
+        if (!commitsAsked.isEmpty()) {
+            recordCommits(task);
+        }
         pacer.endRound(nowNanos);
         outgoing.send(env.network());
         writer.endRound(task);
+    }
+
+    private void recordCommits(WriteTask task) {
+        unrecorded.removeIf(replica ->
+                !replica.equals(replicas.get(replica.id())) || replica.recordCommit(task));
+        if (unrecorded.isEmpty()) {
+            task.waiters().addAll(commitsAsked);
+        } else {
+            commitsAsked.forEach(durable -> durable.complete(false));
+        }
+        commitsAsked.clear();
     }
 
     /// Nobody who waits is left without an answer: whoever posts after this sees `stopped`.
@@ -339,6 +363,7 @@ public final class RaftLoop {
                     case LoopEvent.SnapshotTaken taken ->
                             taken.replica().snapshotTaken(taken.source());
                     case LoopEvent.ProgressAsked asked -> asked.promise().complete(List.of());
+                    case LoopEvent.CommitsAsked asked -> asked.durable().complete(false);
                     case LoopEvent.TransferAsked _,
                             LoopEvent.TransferOffered _,
                             LoopEvent.EvictionAsked _,

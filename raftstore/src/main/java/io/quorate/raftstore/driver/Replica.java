@@ -732,6 +732,21 @@ public final class Replica implements Comparable<Replica> {
         handle.show(currentStatus());
     }
 
+    /// The oracle's group is left out: it is never idle, and nothing relies on its recorded commit index.
+    boolean hasUnrecordedCommit() {
+        return hardStateToWrite != null && !isOracle();
+    }
+
+    /// Writes the commit index now instead of with the next entries. After [#work]. False for a replica that is leaving:
+    /// it writes nothing more, but a crash may still keep its data.
+    boolean recordCommit(WriteTask task) {
+        if (hardStateToWrite != null && leftIndex == 0) {
+            task.batch().hardState(id, hardStateToWrite);
+            hardStateToWrite = null;
+        }
+        return hardStateToWrite == null;
+    }
+
     private void showLease() {
         LeaseGrounds grounds = raft.leaseGrounds();
         if (grounds != leaseGrounds) {

@@ -1,5 +1,6 @@
 package io.quorate.raftstore.driver;
 
+import io.quorate.common.env.Promise;
 import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.LogBatch;
 import io.quorate.raftstore.raft.LogMark;
@@ -16,6 +17,7 @@ public final class WriteTask {
     private final LogBatch batch = new LogBatch();
     private final Mail promises = new Mail();
     private final List<Release> releases = new ArrayList<>();
+    private final List<Promise<Boolean>> waiters = new ArrayList<>(0);
 
     /// What may be done for a group once the write, and all before it, are durable.
     ///
@@ -63,6 +65,11 @@ public final class WriteTask {
         return promises;
     }
 
+    /// Completed by the log writer once this write, and all before it, are durable.
+    List<Promise<Boolean>> waiters() {
+        return waiters;
+    }
+
     List<Release> releases() {
         return releases;
     }
@@ -82,6 +89,6 @@ public final class WriteTask {
     }
 
     public boolean isEmpty() {
-        return batch.isEmpty() && releases.isEmpty() && promises.isEmpty();
+        return batch.isEmpty() && releases.isEmpty() && promises.isEmpty() && waiters.isEmpty();
     }
 }

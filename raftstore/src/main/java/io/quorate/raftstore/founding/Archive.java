@@ -3,6 +3,7 @@ package io.quorate.raftstore.founding;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Disk;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.WholeFile;
@@ -11,6 +12,7 @@ import io.quorate.common.error.QuorateException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -32,7 +34,7 @@ public final class Archive {
     /// @param nodes with whom a log was begun that is older than charters
     public Archive(Env env, List<NodeId> nodes) {
         this.env = env;
-        file = new WholeFile(env.disk(), DIRECTORY, "founding");
+        file = fileOn(env.disk());
         try {
             // Says so if the directory is not fit for a node, or in use.
             env.disk().lock(DIRECTORY + "/LOCK").close();
@@ -44,6 +46,25 @@ public final class Archive {
         } catch (IOException e) {
             throw failed(e);
         }
+    }
+
+    /// The id of the charter on the disk of a node that is not running; 0 if it has none.
+    public static long charterOn(Disk disk) throws IOException {
+        ByteSlice found = fileOn(disk).read();
+        Charter charter = found == null ? null : Notes.read(new ByteReader(found)).charter();
+        return charter == null ? 0 : charter.id();
+    }
+
+    /// Makes a disk that of the only first node of a new cluster.
+    public static void foundAlone(Disk disk, NodeId node, long charterId) throws IOException {
+        Charter charter = new Charter(charterId, new TreeMap<>(Map.of(node, charterId)));
+        ByteWriter out = new ByteWriter();
+        new Notes(charterId, Ballot.NONE, null, charter).write(out);
+        fileOn(disk).replace(out);
+    }
+
+    private static WholeFile fileOn(Disk disk) {
+        return new WholeFile(disk, DIRECTORY, "founding");
     }
 
     public Answer answer(Question question) {

@@ -1,6 +1,7 @@
 package io.quorate.region.api;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Promise;
 import java.io.Closeable;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,15 @@ public interface StorageEngine extends Closeable {
     /// Frees the disk space of deleted ranges and marked garbage, and merges small files. May take long. For one thread,
     /// every few seconds.
     default void reclaimSpace() {}
+
+    /// Rewrites the files with keys from `lower` to `upper` (null: no bound) without what was deleted. May take long.
+    ///
+    /// @param cancelled ends it early once it is completed
+    default void compact(
+            Family family,
+            ByteSlice lower,
+            @Nullable ByteSlice upper,
+            Promise<Boolean> cancelled) {}
 
     /// How much disk space the next flush needs, at most.
     default long unflushedBytes() {

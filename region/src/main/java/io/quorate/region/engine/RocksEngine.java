@@ -2,6 +2,7 @@ package io.quorate.region.engine;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.descriptor.DescriptorBudget;
+import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.BulkLoad;
@@ -315,6 +316,26 @@ public final class RocksEngine implements StorageEngine {
             freeIdle();
         } catch (RocksDBException e) {
             if (!isStopping) {
+                throw failed("compact", e);
+            }
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void compact(
+            Family family, ByteSlice lower, @Nullable ByteSlice upper, Promise<Boolean> cancelled) {
+        // The compaction would flush without waiting for room.
+        flush();
+        enter();
+        try (ManualCompaction compaction = new ManualCompaction()) {
+            cancelled.whenDone(_ -> compaction.cancel());
+            freeIdle();
+            compaction.run(db, handle(family), lower, upper);
+            freeIdle();
+        } catch (RocksDBException e) {
+            if (!cancelled.isDone()) {
                 throw failed("compact", e);
             }
         } finally {

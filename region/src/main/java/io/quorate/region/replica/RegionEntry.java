@@ -30,6 +30,7 @@ sealed interface RegionEntry {
     int MERGE = 7;
     int INGEST = 8;
     int INGEST_WITH_LOCKS = 9;
+    int CHECKSUM = 10;
 
     /// Room for the version, type, epoch and timestamps.
     int HEADER_BYTES = 48;
@@ -64,6 +65,9 @@ sealed interface RegionEntry {
 
     /// A step of a merge. Those that end an aborted one count at any epoch.
     record Merge(RegionEpoch epoch, MergeStep step) implements RegionEntry {}
+
+    /// Changes nothing. The replicas that expect this id compute their checksums as of this entry. Cluster version 3.
+    record Checksum(RegionEpoch epoch, long id) implements RegionEntry {}
 
     default ByteSlice encode() {
         ByteWriter out = new ByteWriter(HEADER_BYTES + payloadBytes());
@@ -116,6 +120,11 @@ sealed interface RegionEntry {
                 putEpoch(out, merge.epoch);
                 merge.step.write(out);
             }
+            case Checksum checksum -> {
+                out.putByte(CHECKSUM);
+                putEpoch(out, checksum.epoch);
+                out.putLong(checksum.id);
+            }
         }
         return out.intoSlice();
     }
@@ -146,6 +155,11 @@ sealed interface RegionEntry {
         return type == SPLIT || type == AUTOMATIC_SPLIT;
     }
 
+    /// Without decoding it.
+    static boolean isMerge(ByteSlice bytes) {
+        return bytes.length() >= 2 && bytes.get(1) == MERGE;
+    }
+
     static RegionEntry decode(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
@@ -163,6 +177,7 @@ sealed interface RegionEntry {
                             getIngest(epoch, type == INGEST_WITH_LOCKS, in);
                     case SPLIT, AUTOMATIC_SPLIT -> getSplit(epoch, type == SPLIT, in);
                     case MERGE -> new Merge(epoch, MergeStep.read(in));
+                    case CHECKSUM -> new Checksum(epoch, in.getLong());
                     case COLLECT ->
                             new Collect(epoch, new Timestamp(in.getLong()), in.getBoolean());
                     case DESTROY -> new Destroy(epoch, RegionCodecs.RANGE.read(in));

@@ -16,7 +16,9 @@ import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.region.command.VersionFiles;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +104,9 @@ final class RegionMachine implements StateMachine {
         /// What only reads before `collected` would see may be deleted.
         void collected(Timestamp collected);
 
+        /// The engine holds the region exactly as of a [RegionEntry.Checksum].
+        void checksumDue(long id);
+
         /// All of the region was replaced, borders included. Told by another thread, but before
         /// anything more is applied.
         void replaced();
@@ -112,7 +118,30 @@ final class RegionMachine implements StateMachine {
         void flushWanted();
     }
 
-    RegionMachine(ReplicaContext context, RegionDescriptor descriptor, Listener listener) {
+    /// What the machines of a store share; see [ReplicaContext].
+    record Surroundings(
+            StorageEngine engine,
+            StoreRanges ranges,
+            MergedReplicas merged,
+            ReadWriteLock installs,
+            ColumnCache columnCache,
+            RowCache rowCache,
+            DeferredProposals deferred,
+            RecordTimes.Table recordTimes) {
+        static Surroundings of(ReplicaContext context) {
+            return new Surroundings(
+                    context.engine(),
+                    context.ranges(),
+                    context.merged(),
+                    context.installs(),
+                    context.columnCache(),
+                    context.rowCache(),
+                    context.deferred(),
+                    context.recordTimes());
+        }
+    }
+
+    RegionMachine(Surroundings context, RegionDescriptor descriptor, Listener listener) {
         this.engine = context.engine();
         this.ranges = context.ranges();
         this.merged = context.merged();
@@ -451,6 +480,12 @@ final class RegionMachine implements StateMachine {
                         batch.isLost
                                 ? new ApplyResult.StaleEpoch()
                                 : batch.add(entries.get(i), decoded.get(i)));
+                if (decoded.get(i) instanceof RegionEntry.Checksum(_, long id)
+                        && results.getLast() instanceof ApplyResult.Written) {
+                    write(batch);
+                    batch = new Batch();
+                    listener.checksumDue(id);
+                }
             }
             write(batch);
             return results;
@@ -577,6 +612,10 @@ final class RegionMachine implements StateMachine {
                         case RegionEntry.Collect collect -> collect(collect);
                         case RegionEntry.Destroy destroy -> destroy(destroy);
                         case RegionEntry.Merge merge -> merge(merge);
+                        case RegionEntry.Checksum checksum ->
+                                isStale(checksum)
+                                        ? new ApplyResult.StaleEpoch()
+                                        : new ApplyResult.Written();
                     };
             if (isLost) {
                 applied = before;

@@ -14,6 +14,7 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.StateMachine;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
@@ -39,8 +40,11 @@ import io.quorate.region.split.RegionLoad;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +69,13 @@ public final class RegionReplica {
     private final ReadGuard guard;
     private final ClosedTimestamp closed;
     private final RegionLoad load;
+    private final Map<Long, Consumer<Checkpoint>> checksums = new ConcurrentHashMap<>();
     private volatile @Nullable Opened opened;
+
+    /// The replica's data as of one log entry. The receiver closes the snapshot.
+    ///
+    /// @param collected versions that only earlier reads would see may be gone
+    public record Checkpoint(EngineSnapshot snapshot, KeyRange range, Timestamp collected) {}
 
     /// What exists only together with the group.
     private record Opened(
@@ -82,7 +92,9 @@ public final class RegionReplica {
         groupId = descriptor.id().group();
         load = new RegionLoad(context.env().clock());
         guard = new ReadGuard(newestRead, context.readFloor(), this::markChanged);
-        machine = new RegionMachine(context, descriptor, new MachineListener());
+        machine =
+                new RegionMachine(
+                        RegionMachine.Surroundings.of(context), descriptor, new MachineListener());
         sweeper = new Sweeper(context, machine);
         closed = new ClosedTimestamp(machine::appliedIndex);
     }
@@ -162,6 +174,29 @@ public final class RegionReplica {
         ByteSlice entry = new RegionEntry.Merge(madeFor, step).encode();
         return open.group.propose(term.number(), entry).await(context.env(), deadline.leftNanos())
                 instanceof ProposeResult.Applied;
+    }
+
+    /// Hands the data to `receiver` when the [checksum entry][#logChecksum] with that id is applied. It must not block.
+    public void expectChecksum(long id, Consumer<Checkpoint> receiver) {
+        checksums.put(id, receiver);
+    }
+
+    public void forgetChecksum(long id) {
+        checksums.remove(id);
+    }
+
+    /// Has the group apply a checksum entry. False unless it is led from here, at that epoch.
+    public boolean logChecksum(RegionHeader header, long id, long timeoutNanos) {
+        Opened open = opened;
+        return open != null
+                && header.epoch().equals(machine.descriptor().epoch())
+                && propose(
+                                open,
+                                header,
+                                new RegionEntry.Checksum(header.epoch(), id),
+                                Deadline.in(context.env(), timeoutNanos),
+                                _ -> new RegionReply.Done(null))
+                        instanceof RegionReply.Done;
     }
 
     /// Waits until what the group has committed is applied here, or the time is over.
@@ -553,6 +588,18 @@ public final class RegionReplica {
         @Override
         public void collected(Timestamp collected) {
             context.sweeps().wanted(machine.descriptor().id());
+        }
+
+        @Override
+        public void checksumDue(long id) {
+            Consumer<Checkpoint> receiver = checksums.remove(id);
+            if (receiver != null) {
+                receiver.accept(
+                        new Checkpoint(
+                                context.engine().snapshot(),
+                                machine.descriptor().range(),
+                                machine.retention().collected()));
+            }
         }
 
         @Override

@@ -14,8 +14,8 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.codec.RegionCodecs;
 import io.quorate.region.merge.MergeState;
+import io.quorate.region.mvcc.FamilyRanges;
 import io.quorate.region.mvcc.Retention;
-import io.quorate.region.mvcc.VersionKey;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -238,11 +238,10 @@ final class RegionSnapshot implements SnapshotSource {
     }
 
     private static ByteSlice lower(Family family, KeyRange range) {
-        return family == Family.LOCK ? range.start() : VersionKey.prefix(range.start());
+        return FamilyRanges.of(family, range).start();
     }
 
     private static @Nullable ByteSlice upper(Family family, KeyRange range) {
-        ByteSlice end = range.end();
-        return end == null || family == Family.LOCK ? end : VersionKey.prefix(end);
+        return FamilyRanges.of(family, range).end();
     }
 }

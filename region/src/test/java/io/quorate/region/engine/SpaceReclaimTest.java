@@ -3,6 +3,7 @@ package io.quorate.region.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Promise;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
@@ -87,6 +88,23 @@ final class SpaceReclaimTest {
             assertHolds(engine, IntStream.range(1, KEYS - 1));
         }
         assertThat(loaded).allMatch(File::exists);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aManualCompactionFreesWhatWasDeletedUnlessItIsCancelled(boolean isBounded) {
+        try (RocksEngine engine = open()) {
+            ingest(engine, 0, KEYS, 400);
+            delete(engine, "keys");
+            ByteSlice upper = isBounded ? key(KEYS) : null;
+            engine.compact(Family.WRITE, key(0), upper, Promise.completed(true));
+            assertThat(files().stream().mapToLong(File::length).sum())
+                    .isGreaterThan(LIVE_BYTES_MAX);
+            Promise<Boolean> cancelled = new Promise<>();
+            engine.compact(Family.WRITE, key(0), upper, cancelled);
+            cancelled.complete(true);
+            assertOnlyLiveKeysRemain(engine);
+        }
     }
 
     @Test

@@ -192,6 +192,7 @@ final class NodeCommand implements Callable<Integer> {
         });
         security.setPassword(node);
         monitoring.configure(node);
+        storage.configure(node);
         node.listen(pgAddress, security.clientTls());
         Running.awaitReady(node);
         backups.start(node);

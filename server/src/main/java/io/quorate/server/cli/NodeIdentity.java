@@ -13,6 +13,7 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.server.net.GuestCall;
 import io.quorate.server.net.PeerTls;
 import io.quorate.server.node.JoinService;
+import io.quorate.server.recovery.Journal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -70,6 +71,7 @@ final class NodeIdentity {
 
     /// With `--join` and an empty directory it waits for the cluster without a time limit.
     Found find() {
+        checkRecovered();
         NodeDirectory.Stored stored = NodeDirectory.read(disk);
         if (stored != null) {
             return restart(Objects.requireNonNullElse(flags.id(), stored.node()), stored.map());
@@ -254,6 +256,20 @@ final class NodeIdentity {
                 id,
                 flags.address(),
                 Objects.requireNonNullElse(flags.zone(), recorded == null ? "" : recorded.zone()));
+    }
+
+    private void checkRecovered() {
+        try {
+            Journal journal = Journal.read(disk);
+            if (journal != null && journal.step() != Journal.Step.DONE) {
+                throw new IllegalStateException(
+                        "the recovery into "
+                                + data
+                                + " is not finished; run the same `quorate recover` again");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void checkUnused() {

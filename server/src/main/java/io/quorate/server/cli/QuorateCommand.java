@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
             DecommissionCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            RecoverCommand.class,
             DemoCommand.class,
             LabCommand.class,
             SltCommand.class,

@@ -64,7 +64,9 @@ final class Running implements Halt {
                 .start(() -> {
                     try {
                         while (!ready.await(NOTICE_SECONDS, TimeUnit.SECONDS)) {
-                            log.warn("waiting for a majority of the cluster peers={}", peers);
+                            log.warn(
+                                    "waiting for a majority of the cluster peers={} hint=\"if it is lost for good, see quorate recover\"",
+                                    peers);
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();

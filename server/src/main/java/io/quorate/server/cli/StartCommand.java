@@ -96,6 +96,7 @@ final class StartCommand implements Callable<Integer> {
         try {
             cluster.nodes().forEach(security::setPassword);
             cluster.nodes().forEach(monitoring::configure);
+            cluster.nodes().forEach(storage::configure);
             ports =
                     cluster.listen(
                             HOST,

@@ -1,7 +1,9 @@
 package io.quorate.server.cli;
 
 import io.quorate.region.SplitConfig;
+import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.StorageConfig;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -44,8 +46,25 @@ final class StorageOptions {
             description = "block cache and memtables of a node, outside the heap (default: 512MB)")
     private @Nullable String memory;
 
+    @Option(
+            names = "--check-replicas-every",
+            paramLabel = "TIME",
+            description =
+                    "how often the replicas of each region are compared; off for never (default: 24h)")
+    private String checkEvery = "24h";
+
+    /// Starts the background work that these options ask for.
+    void configure(QuorateNode node) {
+        long nanos = nanos("--check-replicas-every", checkEvery);
+        if (nanos > 0) {
+            node.checkReplicasEvery(Duration.ofNanos(nanos));
+        }
+    }
+
     /// @param defaults for the options that were not given
     StorageConfig config(StorageConfig defaults) {
+        // Refused before the node opens anything.
+        nanos("--check-replicas-every", checkEvery);
         SplitConfig split = defaults.split();
         long requests = splitRequests == null ? split.requestsPerSecondMax() : splitRequests;
         if (requests < 0) {
@@ -64,19 +83,21 @@ final class StorageOptions {
                         regionBytes,
                         requests,
                         split.roundNanos(),
-                        mergeAfter == null ? split.mergeIdleNanos() : mergeNanos(mergeAfter)),
+                        mergeAfter == null
+                                ? split.mergeIdleNanos()
+                                : nanos("--region-merge-after", mergeAfter)),
                 memoryBytes);
     }
 
-    private static long mergeNanos(String text) {
+    /// 0 for `off`.
+    private static long nanos(String option, String text) {
         if (text.equals("off")) {
             return 0;
         }
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {
             throw new IllegalStateException(
-                    "--region-merge-after is off or a positive whole number of s, min or h, not "
-                            + text);
+                    option + " is off or a positive whole number of s, min or h, not " + text);
         }
         TimeUnit unit =
                 switch (time.group(2)) {

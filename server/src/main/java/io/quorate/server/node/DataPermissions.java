@@ -15,7 +15,8 @@ final class DataPermissions {
 
     /// What a node keeps in its directory, and the directories of the nodes of one process.
     private static final Pattern OWN_NAMES =
-            Pattern.compile("raft|tso|snapshots|temporary|reserve|kv(\\.corrupt-\\d+)?|n\\d+");
+            Pattern.compile(
+                    "raft|tso|recovery|snapshots|temporary|reserve|kv(\\.corrupt-\\d+)?|n\\d+");
 
     private DataPermissions() {}
 

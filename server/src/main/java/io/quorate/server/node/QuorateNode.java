@@ -46,6 +46,7 @@ import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -291,6 +292,11 @@ public final class QuorateNode implements AutoCloseable {
             throw new IllegalStateException("a node has one backup schedule");
         }
         backups = new BackupScheduler(env, transactions, sql, schedule);
+    }
+
+    /// From now on compares the replicas of each region that is led here once in that time. Once.
+    public void checkReplicasEvery(Duration interval) {
+        regions.checkReplicasEvery(interval);
     }
 
     /// What an HTTP port serves of this node.

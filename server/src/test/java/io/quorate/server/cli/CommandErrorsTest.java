@@ -2,6 +2,10 @@ package io.quorate.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.env.MachineEnv;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.internal.recovery.StoredLog;
+import io.quorate.server.net.LocalHub;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -57,6 +61,37 @@ final class CommandErrorsTest {
     }
 
     @Test
+    void recoverRefusesDirectoriesThatDoNotFit() throws IOException {
+        createLog("n1", 1, 7);
+        createLog("copy", 1, 7);
+        createLog("other", 2, 8);
+        assertThat(errors("recover DIR/none --into DIR/new"))
+                .contains("none is not the data directory");
+        assertThat(error("recover DIR/n1 --into DIR/n1/new")).contains("must lie outside");
+        assertThat(error("recover DIR/n1 --into DIR/copy")).contains("copy is not empty");
+        assertThat(error("recover DIR/n1 --into DIR/new --plan --yes")).contains("not both");
+        assertThat(directory.resolve("new")).doesNotExist();
+        assertThat(errors("recover DIR/n1 DIR/copy --into DIR/new"))
+                .contains("both belong to node 1");
+        assertThat(errors("recover DIR/n1 DIR/other --into DIR/new"))
+                .contains("different clusters");
+        assertThat(error("start --data DIR/new --check-replicas-every 5"))
+                .contains("--check-replicas-every is off or");
+    }
+
+    private void createLog(String name, int number, long clusterId) throws IOException {
+        NodeId node = new NodeId(number);
+        new StoredLog(
+                        MachineEnv.of(
+                                node,
+                                directory.resolve(name),
+                                new LocalHub().join(node),
+                                new Running()),
+                        clusterId)
+                .close();
+    }
+
+    @Test
     void breakNeedsADirectoryCreatedWithIt() throws IOException {
         Files.createDirectories(directory.resolve("raft"));
         Files.createDirectories(directory.resolve("n1/raft"));
@@ -67,6 +102,13 @@ final class CommandErrorsTest {
     }
 
     private String error(String command) {
+        String line = errors(command);
+        assertThat(line).hasLineCount(1);
+        return line;
+    }
+
+    /// A hint may follow on a second line.
+    private String errors(String command) {
         StringWriter err = new StringWriter();
         String[] arguments =
                 Arrays.stream(command.split(" "))
@@ -74,7 +116,7 @@ final class CommandErrorsTest {
                         .toArray(String[]::new);
         assertThat(QuorateCommand.commandLine().setErr(new PrintWriter(err)).execute(arguments))
                 .isEqualTo(1);
-        assertThat(err.toString()).startsWith("quorate: ").hasLineCount(1);
+        assertThat(err.toString()).startsWith("quorate: ");
         return err.toString();
     }
 }

@@ -227,7 +227,16 @@ final class UtilityStatements {
             tokens.expect("catalog");
             return new UtilityStatement.UpgradeCatalog(position);
         }
-        tokens.expect("check", "table");
+        if (tokens.acceptWord("compact")) {
+            return new UtilityStatement.Compact(
+                    tokens.accept("table") ? grammar.names.qualified() : null, position);
+        }
+        tokens.expect("check");
+        if (tokens.acceptWord("replicas")) {
+            return new UtilityStatement.CheckReplicas(
+                    tokens.accept("from", "table") ? grammar.names.qualified() : null, position);
+        }
+        tokens.expect("table");
         return new UtilityStatement.CheckTables(grammar.names.qualifiedList(), position);
     }
 

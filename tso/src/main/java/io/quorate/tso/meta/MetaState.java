@@ -37,6 +37,20 @@ final class MetaState {
 
     private ClockHistory clockHistory = ClockHistory.EMPTY;
 
+    /// A state without leases.
+    static MetaState of(long limitMillis, long nextId, ClusterMap map, ClockHistory clockHistory) {
+        MetaState state = new MetaState();
+        state.limitMillis = limitMillis;
+        state.nextId = nextId;
+        state.map = map;
+        state.clockHistory = clockHistory;
+        return state;
+    }
+
+    long nextId() {
+        return nextId;
+    }
+
     ClockHistory clockHistory() {
         return clockHistory;
     }

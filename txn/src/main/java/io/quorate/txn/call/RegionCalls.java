@@ -17,6 +17,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.tso.internal.MajorityHint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -202,7 +203,9 @@ public final class RegionCalls {
         log.info("region does not answer key={} why=\"{}\"", key, why);
         return new QuorateException(ErrorCode.CANNOT_CONNECT_NOW, "a region does not answer")
                 .withDetail("Last try: " + why + ".")
-                .withHint("A majority of its replicas must be up and connected; then try again.");
+                .withHint(
+                        "A majority of its replicas must be up and connected; then try again."
+                                + MajorityHint.IF_LOST);
     }
 
     /// How many bytes an item adds to a request.

@@ -68,6 +68,20 @@ public final class CatalogStore {
         return loadWhole(transaction, Catalog.initial(systemViews));
     }
 
+    /// The catalog that these rows hold. They may include other keys under `m`.
+    public Catalog of(Map<ByteSlice, ByteSlice> rows) {
+        Catalog initial = Catalog.initial(systemViews);
+        StoredCatalog objects = new StoredCatalog(initial, initial);
+        rows.forEach((key, value) -> {
+            if (!key.equals(VERSION_KEY)
+                    && DESCRIPTORS.stream().anyMatch(part -> part.contains(key))) {
+                objects.take(key, value);
+            }
+        });
+        ByteSlice version = rows.get(VERSION_KEY);
+        return objects.catalog(version == null ? 0 : version(version));
+    }
+
     /// @param similar whose descriptors serve where they are equal, so that readers of old versions do not each hold
     ///     a copy of the catalog
     private Catalog loadWhole(Transaction transaction, Catalog similar) {

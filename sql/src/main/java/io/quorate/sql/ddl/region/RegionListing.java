@@ -49,20 +49,7 @@ public final class RegionListing {
     /// @param of the table whose regions are wanted, each with the table's bytes in it; null for all
     public static List<@Nullable Object[]> rows(
             RegionClient regions, Schema schema, @Nullable Relation of, SessionFormat format) {
-        List<KeyRange> ranges =
-                switch (of) {
-                    case null -> List.of(KeyRange.ALL);
-                    case TableDescriptor table ->
-                            Hierarchy.withPartitions(table, schema).stream()
-                                    .filter(each -> !each.isPartitioned())
-                                    .flatMap(each -> indexesOf(each).stream())
-                                    .toList();
-                    case TablePart part -> indexesOf(part.table());
-                    case ViewDescriptor _, SystemView _ ->
-                            throw new QuorateException(
-                                    ErrorCode.WRONG_OBJECT_TYPE,
-                                    "\"" + of.name() + "\" is not a table");
-                };
+        List<KeyRange> ranges = rangesOf(of, schema);
         Map<RegionId, RegionStatus> found = new LinkedHashMap<>();
         for (KeyRange range : ranges) {
             regions.describe(range)
@@ -81,6 +68,22 @@ public final class RegionListing {
                                 : null;
         found.values().forEach(status -> rows.add(row(status, bound)));
         return rows;
+    }
+
+    /// The keys of a table, its indexes and its partitions; all keys for null.
+    public static List<KeyRange> rangesOf(@Nullable Relation of, Schema schema) {
+        return switch (of) {
+            case null -> List.of(KeyRange.ALL);
+            case TableDescriptor table ->
+                    Hierarchy.withPartitions(table, schema).stream()
+                            .filter(each -> !each.isPartitioned())
+                            .flatMap(each -> indexesOf(each).stream())
+                            .toList();
+            case TablePart part -> indexesOf(part.table());
+            case ViewDescriptor _, SystemView _ ->
+                    throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE, "\"" + of.name() + "\" is not a table");
+        };
     }
 
     /// The table's own range begins before its first index, in a region that may hold nothing of it.

@@ -132,6 +132,12 @@ public sealed interface UtilityStatement extends Statement {
         }
     }
 
+    /// `ADMIN CHECK REPLICAS [FROM TABLE t]`.
+    record CheckReplicas(@Nullable QualifiedName table, int position) implements UtilityStatement {}
+
+    /// `ADMIN COMPACT [TABLE t]`.
+    record Compact(@Nullable QualifiedName table, int position) implements UtilityStatement {}
+
     record Checkpoint(int position) implements UtilityStatement {}
 
     /// `ALTER NODE 4 DECOMMISSION`, or `RECOMMISSION`: Quorate's own.

@@ -176,6 +176,7 @@ public final class StatementDispatcher implements ClientStatements {
     private @Nullable List<OutputColumn> columnsOf(Statement statement) {
         return switch (statement) {
             case SessionStatement.ShowRegions _ -> RegionListing.COLUMNS;
+            case UtilityStatement.CheckReplicas _ -> MaintenanceStatements.CHECK_COLUMNS;
             case SessionStatement.Show show -> settings.showColumns(show.name());
             case SessionStatement.ShowNodes _ -> NodeStatements.COLUMNS;
             case UtilityStatement.Explain explain ->
@@ -272,6 +273,10 @@ public final class StatementDispatcher implements ClientStatements {
                     done(new VacuumStatements(session, runner, services.statistics()).run(vacuum));
             case UtilityStatement.CheckTables check ->
                     done(integrity(schemaChange(context)).check(check, context));
+            case UtilityStatement.CheckReplicas check ->
+                    new MaintenanceStatements(services, session).checkReplicas(check);
+            case UtilityStatement.Compact compact ->
+                    done(new MaintenanceStatements(services, session).compact(compact));
             case SessionStatement.ShowRegions show -> showRegions(show.table());
             case SessionStatement.ShowNodes _ -> nodes.show();
             case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));

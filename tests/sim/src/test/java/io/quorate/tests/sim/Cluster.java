@@ -84,6 +84,7 @@ public final class Cluster {
     private final Consumer<Node> clients;
     private final Map<NodeId, MemoryStorage> storages = new TreeMap<>();
     private final Map<NodeId, Node> nodes = new TreeMap<>();
+    private final Map<NodeId, RegionStore> stores = new TreeMap<>();
     private boolean collects = true;
 
     /// The map that each node begins with; a spare machine has none until it is admitted.
@@ -211,6 +212,16 @@ public final class Cluster {
     void addSpare(NodeId node) {
         storages.put(node, new MemoryStorage());
         world.machine(node).start(this::start);
+    }
+
+    /// What the node's engine has made durable.
+    MemoryStorage storageOf(NodeId node) {
+        return Check.present(storages.get(node), "every node has a storage");
+    }
+
+    /// Of the node's present life.
+    RegionStore regionsOf(NodeId node) {
+        return Check.present(stores.get(node), "a node that is used has opened");
     }
 
     /// Has each node's placement ask that function for its policy.
@@ -424,6 +435,7 @@ public final class Cluster {
                         regionOptions,
                         switches.regions(),
                         PROGRAMS);
+        stores.put(id, regions);
         regions.bootstrap(firstVoters);
         regions.keepWritable(SystemKeys.RANGE);
         regions.start();

@@ -49,6 +49,10 @@ public final class Engines {
         engines.put(node.id(), engine);
     }
 
+    QuorateSql of(NodeId node) {
+        return Check.present(engines.get(node), "a node that is used has an engine");
+    }
+
     @Nullable ReplicaPolicy policyOf(NodeId node) {
         QuorateSql engine = engines.get(node);
         return engine == null ? null : engine.replicaPolicy();

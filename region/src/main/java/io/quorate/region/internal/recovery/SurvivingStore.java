@@ -1,0 +1,68 @@
+package io.quorate.region.internal.recovery;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.internal.recovery.StoredLog;
+import io.quorate.region.api.StorageEngine;
+import io.quorate.region.closed.ClosedRanges;
+import io.quorate.region.replica.RegionReplay;
+import io.quorate.region.replica.RegionReplay.Replayed;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The regions of a node that is not running, with its log applied to a copy of its engine.
+public final class SurvivingStore {
+    private final NodeId node;
+    private final StorageEngine engine;
+    private final RegionReplay replay;
+    private final ClosedRanges closed;
+    private final TreeMap<ByteSlice, Replayed> byStart = new TreeMap<>();
+
+    /// @param engine a copy, which this changes
+    public SurvivingStore(Env env, StoredLog log, StorageEngine engine) throws IOException {
+        this.engine = engine;
+        node = env.node();
+        closed = ClosedRanges.read(env.disk());
+        replay = new RegionReplay(env, log, engine);
+        replay.applyCommitted();
+        index();
+    }
+
+    void applyTails() {
+        replay.applyTails();
+        index();
+    }
+
+    NodeId node() {
+        return node;
+    }
+
+    StorageEngine engine() {
+        return engine;
+    }
+
+    ClosedRanges closed() {
+        return closed;
+    }
+
+    Collection<Replayed> replicas() {
+        return byStart.values();
+    }
+
+    @Nullable Replayed replicaOf(ByteSlice key) {
+        Map.Entry<ByteSlice, Replayed> before = byStart.floorEntry(key);
+        return before != null && before.getValue().region().range().contains(key)
+                ? before.getValue()
+                : null;
+    }
+
+    private void index() {
+        byStart.clear();
+        replay.replicas()
+                .forEach(replica -> byStart.put(replica.region().range().start(), replica));
+    }
+}

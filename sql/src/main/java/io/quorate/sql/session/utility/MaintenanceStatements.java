@@ -1,0 +1,81 @@
+package io.quorate.sql.session.utility;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.internal.maintenance.Compaction;
+import io.quorate.region.internal.maintenance.MaintenanceRequest;
+import io.quorate.region.internal.maintenance.ReplicaCheck;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.region.RegionListing;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// ADMIN CHECK REPLICAS and ADMIN COMPACT. Neither locks a table, or changes what a query sees.
+final class MaintenanceStatements {
+    static final List<OutputColumn> CHECK_COLUMNS =
+            List.of(
+                    OutputColumn.computed("region", SqlType.INT8),
+                    OutputColumn.computed("result", SqlType.TEXT),
+                    OutputColumn.computed(
+                            "nodes",
+                            Check.present(SqlType.arrayOf(SqlType.INT4), "integers have arrays")));
+
+    private final Services services;
+    private final SessionScope session;
+
+    MaintenanceStatements(Services services, SessionScope session) {
+        this.services = services;
+        this.session = session;
+    }
+
+    UtilityResult checkReplicas(UtilityStatement.CheckReplicas statement) {
+        List<KeyRange> ranges = rangesOf(statement.table(), "ADMIN CHECK REPLICAS");
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        for (ReplicaCheck.Result result :
+                new ReplicaCheck(services.env(), false).run(services.regions(), ranges)) {
+            rows.add(
+                    new @Nullable Object[] {
+                        result.region().value(),
+                        result.outcome().name().toLowerCase(Locale.ROOT),
+                        SqlArray.of(
+                                SqlType.INT4,
+                                result.nodes().stream().map(node -> (long) node.value()).toList())
+                    });
+        }
+        return new UtilityResult.Rows(rows, "ADMIN CHECK REPLICAS");
+    }
+
+    /// Returns the command tag.
+    String compact(UtilityStatement.Compact statement) {
+        Compaction.run(
+                services.env(),
+                services.meta().nodes(),
+                rangesOf(statement.table(), "ADMIN COMPACT"));
+        return "ADMIN COMPACT";
+    }
+
+    private List<KeyRange> rangesOf(@Nullable QualifiedName table, String command) {
+        if (services.env().clusterVersion() < MaintenanceRequest.CLUSTER_VERSION) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            command
+                                    + " needs cluster version "
+                                    + MaintenanceRequest.CLUSTER_VERSION)
+                    .withHint("Upgrade all nodes first.");
+        }
+        Schema schema = session.schema();
+        return RegionListing.rangesOf(
+                table == null ? null : session.requireRelation(table, schema), schema);
+    }
+}
