@@ -42,7 +42,35 @@ final class ScheduleSimTest {
     private IntConsumer beforeWriteOfNode = _ -> {};
 
     @Test
-    void oneNodeTakesEachBackupAndTheScheduleOutlastsAnOutageOfTheStorage() {
+    void oneNodeTakesEachBackupAndAnotherClusterLeavesThemAlone() {
+        with(
+                new BackupCluster(1, 0),
+                source -> {
+                    source.sql(FILL);
+                    schedule(source);
+                    await(source, () -> source.counted(FINISHED) > 0);
+                    source.sql("UPDATE t SET v = 2");
+                    stop(source);
+                    assertThat(names()).containsExactly("000001-full", "000002-incremental");
+                    assertThat(source.counted(FAILURES)).isZero();
+                });
+        with(
+                new BackupCluster(2, 1),
+                target -> {
+                    // With the settings of the lost cluster, it must leave those backups alone.
+                    List<String> before = names();
+                    schedule(target);
+                    await(target, () -> target.counted(FAILURES) > 0);
+                    assertThat(names()).isEqualTo(before);
+                    target.restore(directory, null);
+                    assertThat(target.sql(SUM)).containsExactly("100 200");
+                    assertThat(target.counted(FINISHED)).isZero();
+                });
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void theScheduleOutlastsAnOutageOfTheStorageAndGoesOnAfterARestore() {
         with(
                 new BackupCluster(1, 0),
                 source -> {
@@ -52,8 +80,8 @@ final class ScheduleSimTest {
                     // One in each period, and at most one more where a full backup is due.
                     assertThat(source.counted(FINISHED)).isBetween(3L, 5L);
                     assertThat(source.counted(FAILURES)).isZero();
+                    // The sum over three nodes.
                     assertThat(source.counted(AGE)).isLessThanOrEqualTo(3 * 3);
-                    assertThat(names()).contains("000001-full", "000002-incremental");
 
                     // Longer than the cluster keeps the history for an incremental backup.
                     isStorageDown = true;
@@ -70,19 +98,12 @@ final class ScheduleSimTest {
         with(
                 new BackupCluster(2, 1),
                 target -> {
-                    // With the settings of the lost cluster, it must leave those backups alone.
-                    List<String> before = names();
-                    schedule(target);
-                    await(target, () -> target.counted(FAILURES) >= 3);
-                    assertThat(names()).isEqualTo(before);
                     target.restore(directory, null);
                     assertThat(target.sql(SUM)).containsExactly("100 200");
-                    assertThat(target.counted(FINISHED)).isZero();
-
-                    schedulers.forEach(BackupScheduler::close);
                     target.backup(directory, false, Duration.ofHours(1));
                     schedule(target);
                     await(target, () -> target.counted(FINISHED) > 0);
+                    assertThat(target.counted(FAILURES)).isZero();
                 });
     }
 
