@@ -23,6 +23,7 @@ import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.backup.BackupAccess;
 import io.quorate.sql.backup.BackupSession;
 import io.quorate.sql.backup.Backups;
+import io.quorate.sql.backup.HistoryRetention;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Catalog;
@@ -35,6 +36,7 @@ import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableGroups;
 import io.quorate.sql.ddl.region.TableReplicas;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
@@ -75,6 +77,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The SQL engine of a node.
@@ -86,6 +89,15 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
 
     /// For a session without a client, whatever the defaults of its role and database.
     private static final Map<String, String> NO_TIMEOUT = Map.of("lock_timeout", "0");
+
+    /// For the schema change of a restore. Writers queue behind its locks, so it gives up soon and is tried again.
+    private static final Map<String, String> RESTORING =
+            Map.of(
+                    "lock_timeout", "10s",
+                    "client_min_messages", "notice",
+                    "default_transaction_isolation", "read committed",
+                    "default_transaction_read_only", "off",
+                    "read_consistency", "leader");
 
     private final Env env;
     private final ClusterMeta meta;
@@ -265,7 +277,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         meta,
                         schemas.store(),
                         services.sessions(),
-                        regions);
+                        regions,
+                        this::changeSchema);
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
     }
 
@@ -333,13 +346,17 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
 
     /// Knows which rows belong to no table any more. Once per engine.
     public Graveyard graveyard() {
-        return backups.guard(
-                services.notifications()
-                        .withExpired(
-                                new DeadStorages(
-                                        schemas,
-                                        new TemporaryRows(
-                                                env, meta::currentNodes, this::temporaryRows))));
+        return new HistoryRetention(
+                backups.guard(
+                        services.notifications()
+                                .withExpired(
+                                        new DeadStorages(
+                                                schemas,
+                                                new TemporaryRows(
+                                                        env,
+                                                        meta::currentNodes,
+                                                        this::temporaryRows)))),
+                schemas);
     }
 
     private List<ByteSlice> temporaryRows() {
@@ -451,6 +468,20 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         NO_TIMEOUT,
                         Client.LOCAL)) {
             session.resumeIndexJobs(table);
+        }
+    }
+
+    private List<Session.Notice> changeSchema(
+            ToLongFunction<Catalog> database, boolean commits, Consumer<DdlSession> change) {
+        Catalog catalog = schemas.reload();
+        long oid = database.applyAsLong(catalog);
+        try (SqlSession session =
+                newSession(
+                        RoleDirectory.superuser(catalog.schema(oid)),
+                        oid,
+                        RESTORING,
+                        Client.LOCAL)) {
+            return session.changeSchema("quorate restore", commits, change);
         }
     }
 

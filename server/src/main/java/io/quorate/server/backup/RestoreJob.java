@@ -1,9 +1,13 @@
 package io.quorate.server.backup;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.sql.api.BackupService;
+import io.quorate.sql.internal.PartialRestore;
+import io.quorate.sql.internal.PartialRestoreWire;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,11 +19,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Restores the state at one timestamp into an empty cluster. Every byte that it needs is verified before the cluster is
 /// touched. The chain is merged here, so the cluster gets each row once.
+///
+/// [#runPart] restores one database or table into a live cluster instead.
 public final class RestoreJob {
     /// What a stored version takes besides its key and value.
     private static final int VERSION_BYTES = 40;
@@ -80,8 +88,12 @@ public final class RestoreJob {
                         threads(chain),
                         (number, service) -> {
                             KeyRange region = regions.get(number);
-                            split(service, region);
-                            load(service, point, new MergedRows(chain, region, isLive), progress);
+                            split(service, region.start(), region.end());
+                            load(
+                                    new MergedRows(chain, region, isLive),
+                                    UnaryOperator.identity(),
+                                    page -> service.ingest(point, page),
+                                    progress);
                         },
                         progress::show);
                 link.service().finishRestore(point, catalog);
@@ -102,6 +114,92 @@ public final class RestoreJob {
                                     "restore is complete: %,d records in %s",
                                     progress.records(),
                                     Progress.seconds(context.clock().nanos() - began)));
+        }
+    }
+
+    /// Reads only the blocks that it needs, and verifies each as it does: nothing is visible before the last step.
+    ///
+    /// @param at as for [#check]
+    /// @param id a random number that names this restore
+    public void runPart(@Nullable Timestamp at, PartialRestore.Selection selection, long id)
+            throws IOException {
+        long began = context.clock().nanos();
+        BackupDirectory.Chain chain = at == null ? directory.latest() : directory.covering(at);
+        PartialRestore.Request request =
+                new PartialRestore.Request(id, chain.at(), selection, catalog(chain));
+        try (ClusterLink link = ClusterLink.open(context, () -> false)) {
+            long records;
+            try {
+                PartialRestore cluster = new PartialRestoreWire(link.service()::restorePart);
+                PartialRestore.Plan plan = cluster.begin(request);
+                context.output().accept("restoring as of " + Progress.time(chain.at()));
+                plan.messages().forEach(context.output());
+                records = loadPart(chain, id, plan.prefixes());
+                cluster.finish(request).stream()
+                        .filter(message -> !plan.messages().contains(message))
+                        .forEach(context.output());
+            } finally {
+                release(link, id);
+            }
+            context.output()
+                    .accept(
+                            String.format(
+                                    Locale.ROOT,
+                                    "restore is complete: %,d records in %s",
+                                    records,
+                                    Progress.seconds(context.clock().nanos() - began)));
+        }
+    }
+
+    /// Returns the number of records.
+    ///
+    /// @param prefixes the new prefix for each one of the backup that is wanted
+    private long loadPart(
+            BackupDirectory.Chain chain, long id, NavigableMap<ByteSlice, ByteSlice> prefixes)
+            throws IOException {
+        Predicate<Manifest.Block> isWanted =
+                block -> {
+                    ByteSlice prefix = prefixes.floorKey(block.first());
+                    return prefix != null && block.first().startsWith(prefix);
+                };
+        UnaryOperator<ByteSlice> moved =
+                key -> {
+                    Map.Entry<ByteSlice, ByteSlice> prefix =
+                            Check.present(prefixes.floorEntry(key), "a block lies in one index");
+                    return prefix.getValue().concat(key.slice(prefix.getKey().length()));
+                };
+        List<KeyRange> regions = regions(chain, isWanted);
+        Progress progress = new Progress(context, "wrote", regions.size(), "regions");
+        workers.run(
+                regions.size(),
+                threads(chain),
+                (number, service) -> {
+                    KeyRange region = regions.get(number);
+                    ByteSlice end = region.end();
+                    split(
+                            service,
+                            number == 0 ? region.start() : moved.apply(region.start()),
+                            end == null ? null : moved.apply(end));
+                    PartialRestore cluster = new PartialRestoreWire(service::restorePart);
+                    load(
+                            new MergedRows(chain, region, isWanted),
+                            moved,
+                            page -> cluster.ingest(id, page),
+                            progress);
+                },
+                progress::show);
+        return progress.records();
+    }
+
+    /// The hold ends by itself, so a failure here does not change the restore's outcome.
+    private void release(ClusterLink link, long id) {
+        try {
+            link.service().release(id);
+        } catch (QuorateException unreachable) {
+            context.output()
+                    .accept(
+                            "garbage collection is held back for ten more minutes: "
+                                    + unreachable.message());
         }
     }
 
@@ -167,30 +265,36 @@ public final class RestoreJob {
     }
 
     /// Not all at the start: regions that stay empty for minutes merge again.
-    private static void split(BackupService service, KeyRange region) {
-        ByteSlice end = region.end();
-        if (!region.start().isEmpty()) {
-            service.split(region.start());
+    private static void split(BackupService service, ByteSlice start, @Nullable ByteSlice end) {
+        if (!start.isEmpty()) {
+            service.split(start);
         }
         if (end != null) {
             service.split(end);
         }
     }
 
+    /// @param moved gives the key in the cluster. A page ends where that does not ascend
     private void load(
-            BackupService service, BackupService.Point point, MergedRows rows, Progress progress)
+            MergedRows rows,
+            UnaryOperator<ByteSlice> moved,
+            Consumer<VersionPage> ingest,
+            Progress progress)
             throws IOException {
         VersionPage.Builder page = new VersionPage.Builder();
-        boolean hasMore = rows.next();
-        while (hasMore && !workers.hasFailed()) {
+        ByteSlice key = rows.next() ? moved.apply(rows.key()) : null;
+        while (key != null && !workers.hasFailed()) {
             long count = 0;
-            for (;
-                    hasMore && page.bytes() + count * VERSION_BYTES < 2L * context.pageBytes();
-                    hasMore = rows.next()) {
-                page.add(rows.key(), Timestamp.ZERO, rows.value());
+            ByteSlice last = ByteSlice.EMPTY;
+            while (key != null
+                    && key.compareTo(last) > 0
+                    && page.bytes() + count * VERSION_BYTES < 2L * context.pageBytes()) {
+                page.add(key, Timestamp.ZERO, rows.value());
                 count++;
+                last = key;
+                key = rows.next() ? moved.apply(rows.key()) : null;
             }
-            service.ingest(point, page.take());
+            ingest.accept(page.take());
             progress.add(count);
         }
         progress.endPart();

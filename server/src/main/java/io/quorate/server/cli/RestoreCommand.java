@@ -2,8 +2,10 @@ package io.quorate.server.cli;
 
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.RestoreJob;
+import io.quorate.sql.internal.PartialRestore;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -20,7 +22,8 @@ import picocli.CommandLine.Spec;
 /// `quorate restore`.
 @Command(
         name = "restore",
-        description = "Restores a backup into a running, empty cluster of any size.",
+        description =
+                "Restores a backup into an empty cluster of any size, or one database or table into a live one.",
         mixinStandardHelpOptions = true)
 final class RestoreCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
@@ -38,6 +41,8 @@ final class RestoreCommand implements Callable<Integer> {
             description =
                     "any time that the backups cover, with its zone: 2026-01-31T12:00:00Z or '2026-01-31 13:00:00.5+01'; or a value of txid_current() (default: the newest backup)")
     private @Nullable String time;
+
+    @Mixin private PartOptions part = new PartOptions();
 
     @Option(
             names = "--check",
@@ -58,8 +63,15 @@ final class RestoreCommand implements Callable<Integer> {
                         options.context(Objects.requireNonNull(spec).commandLine().getOut()),
                         location);
         Timestamp at = time == null ? null : timestamp(job, time);
+        PartialRestore.Selection selection = part.selection();
+        if (check && selection != null) {
+            throw new IllegalArgumentException(
+                    "--check verifies whole backups, and takes no --database");
+        }
         if (check) {
             job.check(at);
+        } else if (selection != null) {
+            job.runPart(at, selection, new SecureRandom().nextLong());
         } else {
             job.run(at);
         }

@@ -184,6 +184,10 @@ public final class StatementPrivileges {
                                 default -> ObjectKind.TABLE;
                             },
                             name);
+            case UtilityStatement.Flashback _ -> {
+                // Its tables may exist only in the past, so it checks as it goes.
+            }
+            case UtilityStatement.AlterSystem _ -> throw superuserOnly("run ALTER SYSTEM");
             case UtilityStatement.Checkpoint _ ->
                     throw Principal.refusal(
                             "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");

@@ -1,6 +1,8 @@
 package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
@@ -48,6 +50,12 @@ public interface BackupService {
 
     /// Commits the catalog, which makes the rows visible and opens the cluster.
     void finishRestore(Point point, VersionPage catalog);
+
+    /// Carries one encoded call of a restore of a single database or table, and returns its reply.
+    default ByteSlice restorePart(ByteSlice call) {
+        throw new QuorateException(
+                ErrorCode.FEATURE_NOT_SUPPORTED, "this service restores only whole clusters");
+    }
 
     /// A timestamp that a backup covers.
     record Point(long backup, Timestamp at) {}

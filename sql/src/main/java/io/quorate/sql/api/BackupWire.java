@@ -37,6 +37,7 @@ public final class BackupWire implements BackupService {
     private static final int INGEST = 7;
     private static final int FINISH_RESTORE = 8;
     private static final int CLOCK_HISTORY = 9;
+    private static final int RESTORE_PART = 32;
 
     private final UnaryOperator<ByteSlice> transport;
 
@@ -114,6 +115,10 @@ public final class BackupWire implements BackupService {
                 yield _ -> service.finishRestore(point, catalog);
             }
             case CLOCK_HISTORY -> out -> out.putBytes(service.clockHistory());
+            case RESTORE_PART -> {
+                ByteSlice call = in.getBytes();
+                yield out -> out.putBytes(service.restorePart(call));
+            }
             default -> throw new CorruptBytes("kind " + kind);
         };
     }
@@ -207,6 +212,11 @@ public final class BackupWire implements BackupService {
                     writePoint(point, out);
                     out.putBytes(catalog.bytes());
                 });
+    }
+
+    @Override
+    public ByteSlice restorePart(ByteSlice call) {
+        return call(RESTORE_PART, out -> out.putBytes(call)).getBytes();
     }
 
     private ByteReader call(int kind, Consumer<ByteWriter> arguments) {

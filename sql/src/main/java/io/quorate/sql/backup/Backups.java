@@ -14,6 +14,7 @@ import io.quorate.sql.api.BackupService;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.internal.PartialRestoreWire;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -34,6 +35,7 @@ public final class Backups implements BackupService {
     private final @Nullable ClusterClock clock;
     private final BackupPlanner planner;
     private final Restores restores;
+    private final PartialRestores partialRestores;
 
     public Backups(
             Env env,
@@ -42,7 +44,8 @@ public final class Backups implements BackupService {
             ClusterMeta meta,
             CatalogStore store,
             ClusterSessions sessions,
-            RegionClient regions) {
+            RegionClient regions,
+            SchemaSessions schemaSessions) {
         this.transactions = transactions;
         this.own = new OwnTransactions(transactions);
         this.oracle = oracle;
@@ -50,6 +53,8 @@ public final class Backups implements BackupService {
         clock = ClusterClock.of(meta);
         planner = new BackupPlanner(transactions, store, meta, regions);
         restores = new Restores(env, transactions, oracle, meta, store, sessions, regions);
+        partialRestores =
+                new PartialRestores(env, own, meta, store, schemaSessions, restores, regions);
     }
 
     @Override
@@ -104,6 +109,11 @@ public final class Backups implements BackupService {
     @Override
     public List<KeyRange> beginRestore(Point point, long nextId, VersionPage catalog) {
         return restores.begin(point, nextId, catalog);
+    }
+
+    @Override
+    public ByteSlice restorePart(ByteSlice call) {
+        return PartialRestoreWire.serve(partialRestores, call);
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.CounterStore;
+import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
@@ -172,6 +173,10 @@ final class Restores {
                     .anyMatch(each -> !each.searchConfigurations().isEmpty())) {
                 TextSearchDescriptor.requireClusterVersion(env.clusterVersion());
             }
+            if (env.clusterVersion() < ClusterSettings.CLUSTER_VERSION
+                    && !restored.settings().isEmpty()) {
+                throw ClusterSettings.clusterTooOld();
+            }
             TypeVersions.check(restored, env.clusterVersion());
             return restored.tables().stream()
                     .flatMap(table -> Keys.prefixesOf(table).stream())
@@ -182,7 +187,7 @@ final class Restores {
         });
     }
 
-    private static Map<ByteSlice, ByteSlice> rowsOf(VersionPage catalog) {
+    static Map<ByteSlice, ByteSlice> rowsOf(VersionPage catalog) {
         Map<ByteSlice, ByteSlice> rows = new TreeMap<>();
         VersionPage.Cursor cursor = catalog.cursor();
         while (cursor.next()) {
@@ -197,7 +202,7 @@ final class Restores {
     }
 
     /// Rows of tables without a primary key are keyed by timestamps, which must not be handed out again.
-    private void awaitClock(Timestamp backup) {
+    void awaitClock(Timestamp backup) {
         for (Timestamp now = oracle.next(); !now.isAfter(backup); now = oracle.next()) {
             if (backup.millis() - now.millis() > CLOCK_WAIT_MILLIS) {
                 throw new QuorateException(

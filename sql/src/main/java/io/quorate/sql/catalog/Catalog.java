@@ -5,8 +5,10 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ public final class Catalog {
     private final PersistentTreeMap<Long, TableDescriptor> tables;
 
     private final int blockedTables;
+    private final Map<String, String> settings;
     private final Schema.SystemViews systemViews;
 
     /// Built on first use: of many databases, few are used at each version.
@@ -40,12 +43,14 @@ public final class Catalog {
             PersistentTreeMap<Long, SchemaObjects> scopes,
             PersistentTreeMap<Long, TableDescriptor> tables,
             int blockedTables,
+            Map<String, String> settings,
             Schema.SystemViews systemViews) {
         this.version = version;
         this.databases = databases;
         this.scopes = scopes;
         this.tables = tables;
         this.blockedTables = blockedTables;
+        this.settings = settings;
         this.systemViews = systemViews;
     }
 
@@ -56,7 +61,13 @@ public final class Catalog {
             databases = databases.with(database.oid(), database);
         }
         return new Catalog(
-                0, databases, PersistentTreeMap.empty(), PersistentTreeMap.empty(), 0, systemViews);
+                0,
+                databases,
+                PersistentTreeMap.empty(),
+                PersistentTreeMap.empty(),
+                0,
+                Map.of(),
+                systemViews);
     }
 
     /// Every committed change of any database raises it by one.
@@ -171,7 +182,8 @@ public final class Catalog {
     }
 
     public Catalog withVersion(long newVersion) {
-        return new Catalog(newVersion, databases, scopes, tables, blockedTables, systemViews);
+        return new Catalog(
+                newVersion, databases, scopes, tables, blockedTables, settings, systemViews);
     }
 
     /// With other objects in one scope.
@@ -185,7 +197,13 @@ public final class Catalog {
             blocked += blocks(table) - blocks(change.before());
         }
         return new Catalog(
-                version, databases, scopes.with(scope, objects), all, blocked, systemViews);
+                version,
+                databases,
+                scopes.with(scope, objects),
+                all,
+                blocked,
+                settings,
+                systemViews);
     }
 
     private static int blocks(@Nullable TableDescriptor table) {
@@ -205,6 +223,26 @@ public final class Catalog {
                 scopes,
                 tables,
                 blockedTables,
+                settings,
+                systemViews);
+    }
+
+    /// The values that ALTER SYSTEM has set, by lower-case name.
+    public Map<String, String> settings() {
+        return settings;
+    }
+
+    /// @param value null to remove the setting
+    public Catalog withSetting(String name, @Nullable String value) {
+        Map<String, String> changed = new TreeMap<>(settings);
+        changed.compute(name, (_, _) -> value);
+        return new Catalog(
+                version,
+                databases,
+                scopes,
+                tables,
+                blockedTables,
+                Collections.unmodifiableMap(changed),
                 systemViews);
     }
 
@@ -217,6 +255,7 @@ public final class Catalog {
                 scopes.without(oid),
                 emptied.tables,
                 emptied.blockedTables,
+                settings,
                 systemViews);
     }
 }

@@ -74,6 +74,11 @@ public final class Renumbering {
         }
     }
 
+    /// Makes references to an object lead to one that exists already, instead of to a copy.
+    public void redirect(long old, long existing) {
+        newIds.put(old, existing);
+    }
+
     /// The id of the copy; any other id, such as a built-in one or a role's, stays.
     public long id(long old) {
         long offset = old < TableDescriptor.ARRAY_OID_OFFSET ? 0 : TableDescriptor.ARRAY_OID_OFFSET;

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.Name;
@@ -18,6 +19,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Dependencies;
@@ -45,6 +47,9 @@ final class CreateTableAs {
     /// Returns the command tag.
     String run(TableStatement.CreateTableAs create) {
         String tag = create.materializedView() ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
+        if (create.source() instanceof UtilityStatement.AsOf) {
+            return fromPast(create, tag);
+        }
         if (!(create.source() instanceof Query query)) {
             throw DdlErrors.unsupported("CREATE TABLE AS EXECUTE", create.position());
         }
@@ -79,6 +84,46 @@ final class CreateTableAs {
                         ? session.run(query)
                         : session.run(table.query().definition())) {
             return "SELECT " + ddl.fill(table, rows, session);
+        }
+    }
+
+    private String fromPast(TableStatement.CreateTableAs create, String tag) {
+        try (PastQuery query = session.pastQuery()) {
+            List<OutputColumn> columns = query.columns();
+            columns.forEach(column -> requireSameType(column, query.schema()));
+            TableDescriptor table = createTable(definition(create, columns));
+            if (table == null || !create.withData()) {
+                return tag;
+            }
+            return "SELECT "
+                    + new Backfill(session).load(table, query::next, session.hiddenColumns(table));
+        }
+    }
+
+    /// The values are stored unchecked, so their type must still take them.
+    private void requireSameType(OutputColumn column, Schema past) {
+        Schema now = session.changes().known();
+        SqlType type = column.type();
+        long domain = column.declared().domain();
+        Collation collation =
+                column.declared().collation().isDetermined()
+                        ? column.declared().collation().result()
+                        : null;
+        boolean isSame =
+                Objects.equals(past.typeByOid(type.oid()), now.typeByOid(type.oid()))
+                        && DeclaredDomains.ofWhole(domain, past)
+                                .equals(DeclaredDomains.ofWhole(domain, now))
+                        && DeclaredDomains.ofParts(type, domain, past)
+                                .equals(DeclaredDomains.ofParts(type, domain, now))
+                        && (collation == null
+                                || past.collation(collation.oid()) == null
+                                || now.collation(collation.oid()) != null);
+        if (!isSame) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the type or collation of column \"%s\" has been changed or dropped since"
+                                    .formatted(column.name()))
+                    .withHint("Cast the column to a built-in type.");
         }
     }
 

@@ -679,6 +679,7 @@ public final class DdlExecutor {
             TableDescriptor table = changes.known().table(target.oid());
             if (table != null) {
                 changes.empty(table, meta.allocateIds(1));
+                changes.storageChanges().noteTruncated(table);
                 if (statement.restartIdentity()) {
                     new SequenceChanges(session).restartOwnedBy(table);
                 }

@@ -28,6 +28,9 @@ public interface DdlStatementSession extends RoutineSession {
     /// Begins such a query.
     Execution run(Query query);
 
+    /// Opens the statement's query with AS OF SYSTEM TIME.
+    PastQuery pastQuery();
+
     boolean isInBlock();
 
     int processId();

@@ -58,9 +58,18 @@ final class AlterStatements {
             case "policy" -> grammar.policies.alter(position);
             case "text" -> new TextSearchStatements(grammar).alter(position);
             case "node" -> node(position);
-            case "system" -> unsupported(position);
+            case "system" -> system(position);
             default -> otherObject(position);
         };
+    }
+
+    private Statement system(int position) {
+        tokens.next();
+        return new UtilityStatement.AlterSystem(
+                tokens.at("reset")
+                        ? grammar.session.reset()
+                        : grammar.session.setting(false, tokens.expect("set").position()),
+                position);
     }
 
     private Statement node(int position) {

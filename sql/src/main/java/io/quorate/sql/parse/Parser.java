@@ -2,6 +2,7 @@ package io.quorate.sql.parse;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TypeName;
@@ -68,6 +69,12 @@ public final class Parser {
     public static TypeName parseType(String sql) {
         Grammar grammar = new Grammar(sql);
         return whole(grammar, grammar.types.type());
+    }
+
+    /// The name of a relation alone.
+    public static QualifiedName parseName(String sql) {
+        Grammar grammar = new Grammar(sql);
+        return whole(grammar, grammar.names.qualified());
     }
 
     /// A routine's name with or without its parameters, such as the argument of `regprocedure`.

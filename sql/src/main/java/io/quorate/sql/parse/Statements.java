@@ -23,6 +23,9 @@ final class Statements {
         if (first.is("(")) {
             return grammar.queries.query();
         }
+        if (tokens.atWord("flashback")) {
+            return grammar.utilities.flashback();
+        }
         if (first.kind() != TokenKind.KEYWORD) {
             throw tokens.syntaxError();
         }

@@ -5,7 +5,10 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.SystemTime;
+import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +32,24 @@ final class SystemTimes {
         int position = tokens.position();
         tokens.expect("as", "of");
         tokens.expect("system", "time");
+        if (tokens.at(TokenKind.PARAMETER)) {
+            Token token = tokens.next();
+            int number = Token.fitsInt(token.text()) ? Integer.parseInt(token.text()) : 0;
+            if (number == 0) {
+                throw Tokens.refusal(
+                        ErrorCode.UNDEFINED_PARAMETER,
+                        "there is no parameter $" + token.text(),
+                        token.position());
+            }
+            return new SystemTime("", number, position);
+        }
         if (!tokens.at(TokenKind.STRING)
                 && !tokens.at(TokenKind.INTEGER)
                 && !tokens.at(TokenKind.DECIMAL)) {
             throw tokens.syntaxError()
-                    .withHint("AS OF SYSTEM TIME takes a literal, such as '-10s'.");
+                    .withHint("AS OF SYSTEM TIME takes a literal, such as '-10s', or a parameter.");
         }
-        return new SystemTime(tokens.next().text(), position);
+        return new SystemTime(tokens.next().text(), 0, position);
     }
 
     /// Reads the clause if it follows the FROM clause of the SELECT at that position.
@@ -56,6 +70,16 @@ final class SystemTimes {
         if (clause == null) {
             return statement;
         }
+        if (statement instanceof TableStatement.CreateTableAs create
+                && !create.materializedView()) {
+            Statement source = lifted(clause, create.source());
+            return (Statement)
+                    Trees.mapChildren(create, child -> child instanceof Query ? source : child);
+        }
+        return lifted(clause, statement);
+    }
+
+    private static Statement lifted(Found clause, Statement statement) {
         if (statement instanceof Query query
                 && query.body() instanceof Query.Select select
                 && select.position() == clause.selectPosition()
@@ -68,7 +92,7 @@ final class SystemTimes {
     private static QuorateException misplaced(SystemTime time) {
         return Tokens.refusal(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "AS OF SYSTEM TIME is allowed only in the outermost SELECT of a query",
+                        "AS OF SYSTEM TIME is allowed only in the outermost SELECT of a query or of CREATE TABLE AS",
                         time.position())
                 .withHint("Use BEGIN AS OF SYSTEM TIME for other statements that read.");
     }

@@ -6,6 +6,7 @@ import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.SystemTime;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.UtilityStatement.CopyEnd;
@@ -238,6 +239,28 @@ final class UtilityStatements {
         }
         tokens.expect("table");
         return new UtilityStatement.CheckTables(grammar.names.qualifiedList(), position);
+    }
+
+    Statement flashback() {
+        int position = tokens.next().position();
+        tokens.expect("table");
+        List<QualifiedName> tables = grammar.names.qualifiedList();
+        UtilityStatement.Flashback.Point point = UtilityStatement.Flashback.Point.SYSTEM_TIME;
+        SystemTime time = null;
+        if (tokens.accept("to")) {
+            tokens.expect("before");
+            point =
+                    tokens.expectAny("drop", "truncate").equals("drop")
+                            ? UtilityStatement.Flashback.Point.BEFORE_DROP
+                            : UtilityStatement.Flashback.Point.BEFORE_TRUNCATE;
+        } else {
+            time = grammar.systemTimes.clause();
+        }
+        QualifiedName newName = tokens.accept("rename", "to") ? grammar.names.qualified() : null;
+        if (newName != null && tables.size() > 1) {
+            throw Tokens.refusal("RENAME TO takes a single table", newName.position());
+        }
+        return new UtilityStatement.Flashback(tables, point, time, newName, position);
     }
 
     Statement reindex() {

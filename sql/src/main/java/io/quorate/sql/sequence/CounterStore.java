@@ -5,6 +5,8 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -13,6 +15,7 @@ import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the counters of sequences, each time in a transaction of its own.
@@ -35,6 +38,27 @@ public final class CounterStore {
     /// A catalog row as another cluster may take it over: a counter loses its owner, and keeps what that had logged ahead.
     public static ByteSlice withoutOwner(ByteSlice key, ByteSlice value) {
         return key.startsWith(PREFIX) ? Counter.decode(value).withOwner(null).encode() : value;
+    }
+
+    /// Where a sequence stood in a snapshot or a backup, with what its owner had logged ahead.
+    ///
+    /// @param rows gives the catalog's rows of that time
+    public static SequencePosition positionIn(
+            Function<ByteSlice, @Nullable ByteSlice> rows, SequenceDescriptor sequence) {
+        ByteSlice stored = rows.apply(key(sequence.counter()));
+        if (stored == null) {
+            return new SequencePosition(sequence.first(), false);
+        }
+        Counter counter = Counter.decode(stored);
+        return new SequencePosition(counter.value(), counter.called());
+    }
+
+    /// Starts a new counter at a position, as part of the transaction that creates it.
+    public static void start(
+            Transaction transaction, SequenceDescriptor sequence, SequencePosition at) {
+        if (at.called() || at.value() != sequence.first()) {
+            put(transaction, sequence.counter(), new Counter(at.value(), at.called(), null));
+        }
     }
 
     /// Not before any write of a counter that this node has made or heard of.

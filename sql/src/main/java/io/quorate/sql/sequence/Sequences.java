@@ -108,10 +108,7 @@ public final class Sequences {
     /// Starts a new sequence where another one stands, as part of the transaction that creates it.
     public void copyPosition(
             SequenceDescriptor from, SequenceDescriptor to, Transaction transaction) {
-        SequencePosition at = position(from);
-        if (at.called() || at.value() != to.first()) {
-            CounterStore.put(transaction, to.counter(), new Counter(at.value(), at.called(), null));
-        }
+        CounterStore.start(transaction, to, position(from));
     }
 
     /// Asks a remote owner for `count` values. If none come, claims the sequence and runs `asOwner`,

@@ -71,6 +71,7 @@ final class SessionParts implements AutoCloseable {
                                 Integer.toString(services.limits().superuserConnections())),
                         notices::add,
                         memory.state());
+        settings.readClusterSettingsFrom(() -> services.schemas().catalog().settings());
         transactions = newTransactions(services, login, settings, memory);
         notices.undoOnRetry(transactions.undo());
         session = new SessionScope(login, settings, transactions, names);

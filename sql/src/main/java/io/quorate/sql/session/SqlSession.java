@@ -12,6 +12,7 @@ import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
@@ -48,6 +49,7 @@ import io.quorate.sql.session.utility.StatementDispatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -366,6 +368,21 @@ public final class SqlSession implements PipelinedSession {
         attend(() -> {
             dispatcher.resumeIndexJobs(table);
             return table;
+        });
+    }
+
+    /// Runs a schema change that has no SQL form, and returns its notices. For a session without a client.
+    ///
+    /// @param commits false leaves the change to be rolled back when the session is closed
+    public List<Notice> changeSchema(
+            String description, boolean commits, Consumer<DdlSession> change) {
+        activity.receives(description);
+        return attend(() -> {
+            dispatcher.applySchemaChange(change);
+            if (commits) {
+                runner.commit();
+            }
+            return takeNotices();
         });
     }
 

@@ -36,7 +36,8 @@ public final class CatalogImage {
         Set<ByteSlice> builtIn = new TreeSet<>(Set.of(SUPERUSER_KEY));
         DatabaseDescriptor.INITIAL.forEach(
                 each -> builtIn.add(CatalogRow.DATABASES.key(each.oid())));
-        return builtIn.containsAll(objectKeys(transaction));
+        return objectKeys(transaction).stream()
+                .allMatch(key -> builtIn.contains(key) || CatalogRow.SETTINGS.has(key));
     }
 
     /// Closes all databases of an [empty][#isEmpty] catalog to new connections, or opens those that were open at first.
@@ -102,6 +103,8 @@ public final class CatalogImage {
     private static boolean isObject(ByteSlice key) {
         return !key.equals(CatalogStore.VERSION_KEY)
                 && !key.equals(TURN_KEY)
+                && !key.equals(RemovalLog.KEY)
+                && !key.equals(DestroyedStorage.KEY)
                 && !CatalogRow.CHANGES.has(key);
     }
 

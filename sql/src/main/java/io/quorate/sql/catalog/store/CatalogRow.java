@@ -24,6 +24,8 @@ enum CatalogRow {
     TABLES("mt"),
     ROUTINES("mu"),
     VIEWS("mw"),
+    /// A setting of the cluster; under its name instead of an oid.
+    SETTINGS("mx"),
     TYPES("my");
 
     private final ByteSlice prefix;
@@ -81,7 +83,9 @@ enum CatalogRow {
         if (SCOPED.has(key)) {
             return SCOPED.oid(key);
         }
-        return ROLES.has(key) || DATABASES.has(key) ? Catalog.SHARED : DatabaseDescriptor.FIRST_OID;
+        return ROLES.has(key) || DATABASES.has(key) || SETTINGS.has(key)
+                ? Catalog.SHARED
+                : DatabaseDescriptor.FIRST_OID;
     }
 
     static ByteSlice withoutScope(ByteSlice key) {

@@ -4,13 +4,20 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.VersionPage;
+import io.quorate.region.api.VersionQuery;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.codec.DescriptorCodec;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionManager;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Descriptors in the key space, under `m`: the schema's version, then one key per database, namespace, type, table,
@@ -18,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// schema writes the version too, and which keys it changed.
 public final class CatalogStore {
     static final ByteSlice VERSION_KEY = ByteSlice.utf8("mv");
+
+    /// For reads of old versions of catalog rows.
+    static final int PAGE_BYTES = 256 << 10;
 
     /// What is read as the schema: everything but the changes, index builds (`mj`), and the counters of sequences
     /// (`mq`), which are locked all the time.
@@ -80,6 +90,31 @@ public final class CatalogStore {
         });
         ByteSlice version = rows.get(VERSION_KEY);
         return objects.catalog(version == null ? 0 : version(version));
+    }
+
+    /// Visits each table descriptor that was committed after `since` and up to `until`. Throws SNAPSHOT_TOO_OLD if
+    /// garbage collection has passed `since`.
+    public static void forEachTableVersion(
+            TransactionManager transactions,
+            Timestamp since,
+            Timestamp until,
+            Consumer<TableDescriptor> visitor) {
+        for (CatalogRow kind : List.of(CatalogRow.SCOPED, CatalogRow.TABLES)) {
+            VersionQuery query =
+                    new VersionQuery(
+                            KeyRange.prefix(kind.prefix()), since, until, false, PAGE_BYTES);
+            while (query != null) {
+                VersionQuery.Result result = transactions.export(query);
+                for (VersionPage.Cursor row = result.page().cursor(); row.next(); ) {
+                    ByteSlice value = row.value();
+                    if (value != null
+                            && CatalogRow.TABLES.has(CatalogRow.withoutScope(row.key()))) {
+                        visitor.accept(DescriptorCodec.readTable(value));
+                    }
+                }
+                query = result.rest();
+            }
+        }
     }
 
     /// @param similar whose descriptors serve where they are equal, so that readers of old versions do not each hold

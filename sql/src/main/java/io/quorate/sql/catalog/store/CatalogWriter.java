@@ -63,6 +63,13 @@ public final class CatalogWriter {
         keys.forEach(key -> edits.add(key, null));
     }
 
+    /// @param value null to remove the setting
+    public void putSetting(String name, @Nullable String value) {
+        write(
+                CatalogRow.SETTINGS.prefix().concat(ByteSlice.utf8(name)),
+                value == null ? null : ByteSlice.utf8(value));
+    }
+
     /// Writes all objects of a new database.
     public void putAll(SchemaObjects objects) {
         objects.namespaces().values().forEach(this::put);

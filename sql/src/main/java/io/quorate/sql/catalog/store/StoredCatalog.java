@@ -23,6 +23,13 @@ final class StoredCatalog {
 
     /// @param value null where there is no row
     void take(ByteSlice key, @Nullable ByteSlice value) {
+        if (CatalogRow.SETTINGS.has(key)) {
+            known =
+                    known.withSetting(
+                            key.slice(CatalogRow.SETTINGS.prefix().length()).toUtf8(),
+                            value == null ? null : value.toUtf8());
+            return;
+        }
         if (!CatalogRow.DATABASES.has(key)) {
             changed.computeIfAbsent(
                             CatalogRow.scopeOf(key),

@@ -97,6 +97,7 @@ public final class Backfill {
             Consumer<@Nullable Object[]> hiddenColumns) {
         TableLoad load = newLoad(new TableRows(table), List.of(index));
         copy(
+                changes.transaction(),
                 table,
                 load,
                 (key, row) -> {
@@ -109,6 +110,7 @@ public final class Backfill {
     ///
     /// @param conversion makes the new row out of the old one
     void rewrite(
+            Transaction source,
             TableDescriptor before,
             TableDescriptor after,
             UnaryOperator<@Nullable Object[]> conversion) {
@@ -116,6 +118,7 @@ public final class Backfill {
         TableLoad load = newLoad(rows, after.secondary());
         boolean keepsKeys = before.hasHiddenRowId() && after.hasHiddenRowId();
         copy(
+                source,
                 before,
                 load,
                 (oldKey, oldRow) -> {
@@ -155,13 +158,13 @@ public final class Backfill {
 
     /// Hands each row of a table to `writer`, which adds to the load, and finishes that.
     private void copy(
+            Transaction source,
             TableDescriptor table,
             TableLoad load,
             BiConsumer<ByteSlice, @Nullable Object[]> writer) {
         TableRows rows = new TableRows(table);
         KeyRange range = Keys.ofIndex(table, table.primary());
-        try (Transaction.RowCursor cursor =
-                changes.transaction().scan(range, false, ROWS_PER_PAGE)) {
+        try (Transaction.RowCursor cursor = source.scan(range, false, ROWS_PER_PAGE)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                 Cancellation.step();
                 writer.accept(row.key(), rows.decode(row.key(), row.value()));

@@ -1,11 +1,14 @@
 package io.quorate.sql.ddl.backfill;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +28,42 @@ public final class TableRewrites {
             TableDescriptor after,
             Map<Integer, Expression> using,
             DdlSession session) {
-        List<ColumnDescriptor> columns = new ArrayList<>(after.columns());
+        SchemaTransaction changes = session.changes();
+        TableDescriptor moved = withoutMissingValues(after).withStorage(changes.newId());
+        load(changes.transaction(), before, moved, using, session);
+        changes.put(moved.withStatistics(keptStatistics(before, after, using)));
+    }
+
+    /// Empties `table`, which is taken over, and loads the rows that `source` sees under an older descriptor.
+    ///
+    /// @param using as for [#rewrite]
+    public static void refill(
+            Transaction source,
+            TableDescriptor older,
+            TableDescriptor table,
+            Map<Integer, Expression> using,
+            DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        changes.empty(withoutMissingValues(table), changes.newId());
+        TableDescriptor emptied = Check.present(changes.known().table(table.oid()), "it is locked");
+        load(source, older, emptied, using, session);
+        changes.put(emptied.withStatistics(older.statistics()));
+    }
+
+    private static TableDescriptor withoutMissingValues(TableDescriptor table) {
+        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
         columns.replaceAll(column -> column.withMissing(null));
-        TableDescriptor moved =
-                after.withColumns(columns, after.nextColumnId())
-                        .withStorage(session.changes().newId());
-        new Backfill(session).rewrite(before, moved, session.conversion(before, moved, using));
-        moved.exclusions().forEach(index -> Backfill.checkExclusion(moved, index, session));
-        session.changes().put(moved.withStatistics(keptStatistics(before, after, using)));
+        return table.withColumns(columns, table.nextColumnId());
+    }
+
+    private static void load(
+            Transaction source,
+            TableDescriptor from,
+            TableDescriptor to,
+            Map<Integer, Expression> using,
+            DdlSession session) {
+        new Backfill(session).rewrite(source, from, to, session.conversion(from, to, using));
+        to.exclusions().forEach(index -> Backfill.checkExclusion(to, index, session));
     }
 
     /// The row count, and the statistics of the columns whose values stay the same.

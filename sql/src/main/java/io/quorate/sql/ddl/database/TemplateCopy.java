@@ -1,13 +1,8 @@
 package io.quorate.sql.ddl.database;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Renumbering;
@@ -15,10 +10,10 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.backfill.KeyCopies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.load.PageWriter;
-import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.stored.BoundIds;
 import io.quorate.sql.type.SqlType;
@@ -84,31 +79,12 @@ final class TemplateCopy {
         changes.admitReads(objects.tables().values());
         PageWriter target = changes.newPageWriter(session.workspace());
         for (TableDescriptor table : objects.tables().values()) {
-            List<ByteSlice> from = Keys.prefixesOf(table);
-            List<ByteSlice> to = Keys.prefixesOf(copyOf(table.oid(), copies.tables()));
-            for (int i = 0; i < from.size(); i++) {
-                copyKeys(transaction, from.get(i), to.get(i), target);
-            }
+            KeyCopies.copy(transaction, table, copyOf(table.oid(), copies.tables()), target);
         }
         target.finish();
     }
 
     private <T> T copyOf(long oid, Map<Long, T> copies) {
         return Check.present(copies.get(numbers.id(oid)), "every object is copied");
-    }
-
-    private static void copyKeys(
-            Transaction source, ByteSlice from, ByteSlice to, PageWriter target) {
-        try (Transaction.RowCursor rows = source.scan(KeyRange.prefix(from), false, 0)) {
-            for (KeyValue row = rows.next(); row != null; row = rows.next()) {
-                ByteWriter key = new ByteWriter(row.key().length());
-                key.putRaw(to);
-                key.putRaw(row.key().slice(from.length()));
-                target.add(key.toSlice(), row.value(), null);
-                target.sendIfFull();
-                Cancellation.check();
-            }
-        }
-        target.endRun();
     }
 }

@@ -78,7 +78,7 @@ public final class CatalogOverlay {
                                 : withoutOrphans(objects, working.objects(scope), out));
     }
 
-    /// Changes the list of databases.
+    /// Changes the list of databases, or the settings of the cluster.
     void changeDatabases(Consumer<CatalogWriter> write, Catalog changed) {
         write.accept(edits.writer(Catalog.SHARED));
         working = changed;

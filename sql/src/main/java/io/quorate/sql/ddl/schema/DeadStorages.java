@@ -1,9 +1,13 @@
 package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Graveyard;
@@ -22,7 +26,7 @@ import java.util.TreeSet;
 /// Nobody keeps a list of these. Keys are there, and nothing names their prefix: neither the schema nor a
 /// session's temporary tables. That alone may also be the rows of a table that is being made; but then the
 /// transaction that makes it started before the rows were seen. Once every transaction is younger than
-/// that, and still nothing names them, nothing ever will.
+/// that, and nothing has named them since, only a FLASHBACK or a restore could. [DestroyedStorage] settles that race.
 ///
 /// While a node does not answer, any unknown prefix may belong to one of its sessions, except those that the schema once named.
 public final class DeadStorages implements Graveyard {
@@ -37,6 +41,9 @@ public final class DeadStorages implements Graveyard {
     /// The prefixes that the schema named at the last look, or earlier if they still have rows.
     private final Set<ByteSlice> permanent = new HashSet<>();
 
+    private Timestamp lastLook = Timestamp.ZERO;
+    private long lastSchemaVersion;
+
     public DeadStorages(SchemaManager schemas, TemporaryRows temporary) {
         this.schemas = schemas;
         this.temporary = temporary;
@@ -49,10 +56,10 @@ public final class DeadStorages implements Graveyard {
             Timestamp now = transaction.readTimestamp();
             Set<ByteSlice> unknown = prefixes(transaction);
             permanent.retainAll(unknown);
-            for (TableDescriptor table : schemas.store().load(transaction).tables()) {
-                List<ByteSlice> prefixes = new ArrayList<>(Keys.prefixesOf(table));
-                prefixes.add(Keys.receiptsOf(table));
-                for (ByteSlice prefix : prefixes) {
+            Catalog catalog = schemas.store().load(transaction);
+            dropSuspectsNamedSinceLastLook(catalog, now);
+            for (TableDescriptor table : catalog.tables()) {
+                for (ByteSlice prefix : prefixesOf(table)) {
                     permanent.add(prefix);
                     unknown.remove(prefix);
                 }
@@ -72,10 +79,52 @@ public final class DeadStorages implements Graveyard {
                     dead.add(KeyRange.prefix(prefix));
                 }
             }
+            if (!dead.isEmpty()) {
+                recordDecision(safePoint, transaction);
+            }
             return dead;
         } finally {
             transaction.rollback();
         }
+    }
+
+    /// A table may have been created or brought back, and dropped, between two looks. Its rows are then kept from the drop on.
+    private void dropSuspectsNamedSinceLastLook(Catalog catalog, Timestamp now) {
+        if (!suspects.isEmpty() && catalog.version() != lastSchemaVersion) {
+            try {
+                schemas.forEachTableVersion(
+                        lastLook, now, table -> prefixesOf(table).forEach(suspects::remove));
+            } catch (QuorateException error) {
+                if (error.code() != ErrorCode.SNAPSHOT_TOO_OLD) {
+                    throw error;
+                }
+                // Another node has collected meanwhile.
+                suspects.clear();
+            }
+        }
+        lastLook = now;
+        lastSchemaVersion = catalog.version();
+    }
+
+    /// Fails if a schema change has adopted storage since the reader's snapshot.
+    private void recordDecision(Timestamp safePoint, Transaction reader) {
+        if (schemas.env().clusterVersion() < DestroyedStorage.CLUSTER_VERSION
+                || !safePoint.isAfter(DestroyedStorage.read(reader))) {
+            return;
+        }
+        Transaction writer = schemas.beginOptimistic();
+        try {
+            DestroyedStorage.write(writer, safePoint, reader.readTimestamp());
+            writer.commit(Timestamp.MAX);
+        } finally {
+            writer.rollback();
+        }
+    }
+
+    private static List<ByteSlice> prefixesOf(TableDescriptor table) {
+        List<ByteSlice> prefixes = new ArrayList<>(Keys.prefixesOf(table));
+        prefixes.add(Keys.receiptsOf(table));
+        return prefixes;
     }
 
     @Override

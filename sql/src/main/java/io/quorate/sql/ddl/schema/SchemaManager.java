@@ -151,6 +151,11 @@ public final class SchemaManager {
         return transactions.readAt(snapshot);
     }
 
+    /// As [CatalogStore#forEachTableVersion].
+    void forEachTableVersion(Timestamp since, Timestamp until, Consumer<TableDescriptor> visitor) {
+        CatalogStore.forEachTableVersion(transactions, since, until, visitor);
+    }
+
     /// @param known an earlier version, so that only the differences are read
     public Catalog catalogAt(Transaction transaction, @Nullable Catalog known) {
         Catalog loaded = store.load(transaction, known);

@@ -31,6 +31,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.store.CatalogWriter;
+import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.load.PageWriter;
@@ -80,6 +81,7 @@ public final class SchemaTransaction {
     private final Supplier<@Nullable SchemaPin> writes;
     private final Reservation memory;
     private final CatalogOverlay overlay;
+    private final StorageChanges storageChanges = new StorageChanges();
 
     /// Of the statements so far; all locked.
     private final List<Footprint> footprints = new ArrayList<>();
@@ -169,6 +171,10 @@ public final class SchemaTransaction {
 
     public Transaction transaction() {
         return transaction;
+    }
+
+    public StorageChanges storageChanges() {
+        return storageChanges;
     }
 
     /// Whether the transaction goes on seeing what it saw first.
@@ -266,6 +272,11 @@ public final class SchemaTransaction {
 
     private void lockObjects(Collection<String> names, TableLockMode mode) {
         locks.lockAll(names.stream().map(LockTag::object).toList(), mode, Scope.TRANSACTION);
+    }
+
+    /// Keeps out other transactions that lock the same name, until this one ends.
+    public void lockExclusively(String name) {
+        lockObjects(List.of(name), TableLockMode.EXCLUSIVE);
     }
 
     private void restartIfOvertaken(Footprint footprint, Catalog newest) {
@@ -528,10 +539,14 @@ public final class SchemaTransaction {
             List<IndexDescriptor> indexes,
             Workspace workspace,
             TableLoad.Duplicates duplicates) {
-        // A transaction that keeps its snapshot would not see what others commit, be it on its
-        // behalf.
-        KeySink sink = keepsSnapshot ? KeySink.in(transaction) : newPageWriter(workspace);
-        return new TableLoad(rows, indexes, sink, workspace, duplicates, manager::newTimestamp);
+        return new TableLoad(
+                rows, indexes, newSink(workspace), workspace, duplicates, manager::newTimestamp);
+    }
+
+    /// Takes keys under prefixes that no committed schema knows.
+    public KeySink newSink(Workspace workspace) {
+        // A transaction that keeps its snapshot would not see pages that commit by themselves.
+        return keepsSnapshot ? KeySink.in(transaction) : newPageWriter(workspace);
     }
 
     public PageWriter newPageWriter(Workspace workspace) {
@@ -666,6 +681,13 @@ public final class SchemaTransaction {
         }
     }
 
+    /// @param value null to reset the cluster's setting
+    public void putSetting(String name, @Nullable String value) {
+        requireInStatement();
+        overlay.changeDatabases(
+                out -> out.putSetting(name, value), catalog().withSetting(name, value));
+    }
+
     /// Removes a database with everything in it. Its rows are left to [DeadStorages].
     public void remove(DatabaseDescriptor database) {
         long oid = database.oid();
@@ -759,6 +781,9 @@ public final class SchemaTransaction {
                 pin.requireReadsValidIn(overlay.base());
             }
             publisher.awaitEveryoneAt(overlay.base().version());
+            if (manager.env().clusterVersion() >= DestroyedStorage.CLUSTER_VERSION) {
+                storageChanges.beforeCommit(overlay.base(), overlay.working(), transaction, reader);
+            }
             result = overlay.writeTo(transaction, reader.readTimestamp());
         } finally {
             reader.rollback();

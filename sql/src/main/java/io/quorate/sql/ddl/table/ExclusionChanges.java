@@ -281,7 +281,8 @@ public final class ExclusionChanges {
         }
     }
 
-    private static @Nullable GistClass extensionClassOf(
+    /// A class of `btree_gist` that the constraint uses; null if it needs none.
+    public static @Nullable GistClass extensionClassOf(
             TableDescriptor table, IndexDescriptor index) {
         for (int position : table.positionsOf(index.asDeclared())) {
             GistClass used = GistClass.of(table.columns().get(position).type());

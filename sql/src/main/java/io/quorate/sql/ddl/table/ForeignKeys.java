@@ -199,19 +199,11 @@ public final class ForeignKeys {
                     ErrorCode.INVALID_FOREIGN_KEY,
                     "foreign key referenced-columns list must not contain duplicates");
         }
-        IndexDescriptor deferrable = null;
-        for (IndexDescriptor index : table.validIndexes()) {
-            if (index.isDistinct()
-                    && !index.isPartial()
-                    && Hierarchy.isComplete(index, table, schema)
-                    && index.columnIds().size() == columnIds.size()
-                    && index.columnIds().containsAll(columnIds)) {
-                if (!index.deferral().isDeferrable()) {
-                    return index;
-                }
-                deferrable = index;
-            }
+        IndexDescriptor index = findKey(table, columnIds, schema, false);
+        if (index != null) {
+            return index;
         }
+        IndexDescriptor deferrable = findKey(table, columnIds, schema, true);
         if (deferrable != null) {
             throw new QuorateException(
                     ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -226,6 +218,22 @@ public final class ForeignKeys {
                 "there is no unique constraint matching given keys for referenced table \""
                         + table.name()
                         + "\"");
+    }
+
+    /// A unique index over exactly these columns and all rows; null if there is none.
+    public static @Nullable IndexDescriptor findKey(
+            TableDescriptor table, List<Integer> columnIds, Schema schema, boolean isDeferrable) {
+        for (IndexDescriptor index : table.validIndexes()) {
+            if (index.isDistinct()
+                    && !index.isPartial()
+                    && index.deferral().isDeferrable() == isDeferrable
+                    && Hierarchy.isComplete(index, table, schema)
+                    && index.columnIds().size() == columnIds.size()
+                    && index.columnIds().containsAll(columnIds)) {
+                return index;
+            }
+        }
+        return null;
     }
 
     /// 42804 where a column cannot refer to its counterpart.

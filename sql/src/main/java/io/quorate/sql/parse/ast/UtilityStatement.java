@@ -138,6 +138,31 @@ public sealed interface UtilityStatement extends Statement {
     /// `ADMIN COMPACT [TABLE t]`.
     record Compact(@Nullable QualifiedName table, int position) implements UtilityStatement {}
 
+    /// FLASHBACK TABLE.
+    ///
+    /// @param time null unless `point` is [Point#SYSTEM_TIME]
+    /// @param newName of RENAME TO, which takes one table; null unless written
+    record Flashback(
+            List<QualifiedName> tables,
+            Point point,
+            @Nullable SystemTime time,
+            @Nullable QualifiedName newName,
+            int position)
+            implements UtilityStatement {
+        public enum Point {
+            BEFORE_DROP,
+            BEFORE_TRUNCATE,
+            SYSTEM_TIME
+        }
+
+        public Flashback {
+            tables = List.copyOf(tables);
+        }
+    }
+
+    /// @param change a SET or a RESET
+    record AlterSystem(SessionStatement change, int position) implements UtilityStatement {}
+
     record Checkpoint(int position) implements UtilityStatement {}
 
     /// `ALTER NODE 4 DECOMMISSION`, or `RECOMMISSION`: Quorate's own.

@@ -34,6 +34,12 @@ final class BodyRules {
                                             ? "AS OF SYSTEM TIME"
                                             : commandOf(statement))
                                     + " is not allowed in a function");
+            case TableStatement.CreateTableAs create
+                    when create.source() instanceof UtilityStatement.AsOf ->
+                    throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "AS OF SYSTEM TIME is not allowed in a function");
+            case UtilityStatement.AlterSystem _ -> throw notInFunction("ALTER SYSTEM");
             case UtilityStatement.Vacuum vacuum when vacuum.vacuum() ->
                     throw notInFunction("VACUUM");
             case UtilityStatement.AlterNode _, UtilityStatement.DrainNode _ ->

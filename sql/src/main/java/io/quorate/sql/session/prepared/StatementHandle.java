@@ -211,7 +211,12 @@ public final class StatementHandle implements Prepared, ScriptStatement {
 
     /// For DECLARE and EXPLAIN, whose parameters are those of the statement inside them.
     public void inheritParameters(StatementHandle inner) {
-        parameterTypes = inner.parameterTypes;
+        declareParameters(inner.parameterTypes);
+    }
+
+    /// For a statement without a plan.
+    public void declareParameters(List<SqlType> types) {
+        parameterTypes = types;
         parameterOids = null;
     }
 

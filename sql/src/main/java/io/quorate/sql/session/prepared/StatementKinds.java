@@ -37,7 +37,9 @@ public final class StatementKinds {
     public static boolean changesSchema(Statement statement) {
         return statement instanceof TableStatement
                 || statement instanceof ObjectStatement
-                || statement instanceof RoleStatement;
+                || statement instanceof RoleStatement
+                || statement instanceof UtilityStatement.Flashback
+                || statement instanceof UtilityStatement.AlterSystem;
     }
 
     /// The statement inside DECLARE or EXPLAIN, which may have parameters; otherwise null.

@@ -151,6 +151,7 @@ final class SettingCatalog {
         readOnly("autovacuum_vacuum_threshold", "50");
         readOnly("autovacuum_vacuum_scale_factor", "0.2");
 
+        ClusterSettings.ALL.values().forEach(this::add);
         addTuningSettings();
     }
 

@@ -70,6 +70,7 @@ public final class Settings {
     private BooleanSupplier isSuperuser = () -> false;
     private UnaryOperator<String> qualifyConfiguration = name -> name;
 
+    private Supplier<Map<String, String>> ofCluster = Map::of;
     private final Reservation memory;
 
     /// Of custom names, and of values beyond the defaults.
@@ -126,6 +127,11 @@ public final class Settings {
 
     void askForSuperuser(BooleanSupplier answer) {
         isSuperuser = answer;
+    }
+
+    /// Gives the values of the [ClusterSettings] that are not at their defaults.
+    public void readClusterSettingsFrom(Supplier<Map<String, String>> source) {
+        ofCluster = source;
     }
 
     /// Makes SET check the name of a text search configuration, and qualify it. A default or a start-up value is looked
@@ -200,7 +206,9 @@ public final class Settings {
 
     /// The value as SHOW prints it; null where there is no such setting.
     public @Nullable String get(String name) {
-        return values.get(key(name));
+        String key = key(name);
+        String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.get().get(key) : null;
+        return changed != null ? changed : values.get(key);
     }
 
     /// As [#get], but throws UNDEFINED_OBJECT.

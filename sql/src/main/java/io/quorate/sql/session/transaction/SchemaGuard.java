@@ -100,6 +100,23 @@ public final class SchemaGuard {
         isConfirmed = true;
     }
 
+    /// Guards a reader of the past instead of the session's transaction. The result ends that.
+    Runnable suspend(Catalog past) {
+        SchemaPin ownPin = pin;
+        Catalog ownFixed = fixed;
+        boolean wasConfirmed = isConfirmed;
+        boolean pinnedReads = pinsReads;
+        pin = null;
+        pinsReads = false;
+        fixConfirmed(past);
+        return () -> {
+            pin = ownPin;
+            fixed = ownFixed;
+            isConfirmed = wasConfirmed;
+            pinsReads = pinnedReads;
+        };
+    }
+
     /// Null if the transaction has pinned no table.
     @Nullable SchemaPin pin() {
         return pin;

@@ -291,11 +291,14 @@ public final class TransactionState {
     }
 
     public boolean isReadOnly() {
-        return settings.forStatements().isReadOnly();
+        return snapshot == Snapshot.AS_OF || settings.forStatements().isReadOnly();
     }
 
     public Isolation isolation() {
-        return settings.forStatements().isolation();
+        Isolation chosen = settings.forStatements().isolation();
+        return snapshot == Snapshot.AS_OF && chosen == Isolation.READ_COMMITTED
+                ? Isolation.REPEATABLE_READ
+                : chosen;
     }
 
     // The schema.
@@ -471,6 +474,33 @@ public final class TransactionState {
         allowFollowerReads(adopt(manager.beginAt(options(false, lockMode()), at)));
         guard.fixConfirmed(catalog);
         snapshot = isPast ? Snapshot.AS_OF : Snapshot.IMPORTED;
+    }
+
+    /// Closing it resumes the session's own transaction.
+    public interface Suspension extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /// Sets the running transaction aside. Statements run as after BEGIN AS OF SYSTEM TIME until the result is closed.
+    ///
+    /// @param catalog that of the reader's snapshot
+    public Suspension readPast(Transaction reader, Catalog catalog) {
+        Transaction own = Check.present(transaction, "a statement of the session runs");
+        SchemaTransaction ownChanges = changes;
+        Snapshot ownSnapshot = snapshot;
+        boolean wasUnused = isUnused;
+        Runnable resumeGuard = guard.suspend(catalog);
+        transaction = reader;
+        changes = null;
+        snapshot = Snapshot.AS_OF;
+        return () -> {
+            resumeGuard.run();
+            transaction = own;
+            changes = ownChanges;
+            snapshot = ownSnapshot;
+            isUnused = wasUnused;
+        };
     }
 
     private Transaction open() {

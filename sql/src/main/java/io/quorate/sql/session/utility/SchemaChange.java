@@ -27,6 +27,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlStatementSession;
+import io.quorate.sql.ddl.PastQuery;
 import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
@@ -82,6 +83,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     /// Comes first in the search path while the elements of CREATE SCHEMA run.
     private @Nullable String schemaBeingMade;
+
+    /// Null unless the statement has a query with AS OF SYSTEM TIME.
+    private @Nullable Supplier<PastQuery> pastQuery;
 
     SchemaChange(
             Services services,
@@ -292,6 +296,16 @@ final class SchemaChange implements DdlStatementSession, JobSession {
                                 bindContext(),
                                 () -> planner.parametersOf(List.of()),
                                 OpenLiterals.none()));
+    }
+
+    SchemaChange withPastQuery(Supplier<PastQuery> query) {
+        pastQuery = query;
+        return this;
+    }
+
+    @Override
+    public PastQuery pastQuery() {
+        return Check.present(pastQuery, "the statement has AS OF SYSTEM TIME").get();
     }
 
     private Execution start(Binder.Bound bound) {

@@ -5,10 +5,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.setting.SearchPath;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
@@ -75,6 +77,21 @@ final class SettingStatements {
         } else {
             settings.authorizeReset(name);
             changed.remove(settings.displayName(name));
+        }
+        return changed;
+    }
+
+    /// What ALTER SYSTEM changes, by name; a null value resets the setting.
+    Map<String, @Nullable String> changedInCluster(SessionStatement change, Catalog catalog) {
+        Map<String, @Nullable String> changed = new LinkedHashMap<>();
+        String name = nameOf(change).toLowerCase(Locale.ROOT);
+        if (change instanceof SessionStatement.Reset && name.equals("all")) {
+            catalog.settings().keySet().forEach(each -> changed.put(each, null));
+        } else {
+            String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
+            changed.put(
+                    name,
+                    ClusterSettings.accept(name, value, message -> session.warn("22023", message)));
         }
         return changed;
     }

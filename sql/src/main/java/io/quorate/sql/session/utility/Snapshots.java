@@ -4,12 +4,18 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.ddl.PastQuery;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.SystemTime;
+import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement.Modes;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.RowStatement;
+import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.setting.Settings;
@@ -23,6 +29,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Transactions that read at a chosen snapshot, with the schema of that time: AS OF SYSTEM TIME and SET TRANSACTION
@@ -72,16 +79,71 @@ final class Snapshots {
         beginAsOf(time);
     }
 
-    /// Plans a query against the schema of its time, to learn its parameters and columns.
+    /// Learns the parameters and columns of a statement that has AS OF SYSTEM TIME.
     StatementHandle describe(
-            UtilityStatement.AsOf asOf, String text, List<@Nullable SqlType> declaredTypes) {
+            Statement statement,
+            SystemTime time,
+            String text,
+            List<@Nullable SqlType> declaredTypes) {
+        List<@Nullable SqlType> types = TimeParameters.declare(time, declaredTypes);
+        Statement source =
+                statement instanceof TableStatement.CreateTableAs create
+                        ? create.source()
+                        : statement;
         StatementHandle query =
-                transactions.withCatalog(
-                        catalogAt(timestampOf(asOf.time())),
-                        () -> portals.planner().prepare(text, asOf.query(), declaredTypes));
-        StatementHandle handle = StatementHandle.ofUtility(session, asOf, text, query.outputs());
-        handle.inheritParameters(query);
+                source instanceof UtilityStatement.AsOf asOf ? plan(asOf, text, types) : null;
+        StatementHandle handle =
+                StatementHandle.ofUtility(
+                        session,
+                        statement,
+                        text,
+                        query != null && statement instanceof UtilityStatement.AsOf
+                                ? query.outputs()
+                                : null);
+        if (query != null) {
+            handle.inheritParameters(query);
+        } else if (time.parameter() > 0) {
+            handle.declareParameters(new ParameterTypes(types).finished());
+        }
         return handle;
+    }
+
+    /// Against the schema of its time, or the current one while a parameter leaves the time open.
+    private StatementHandle plan(
+            UtilityStatement.AsOf asOf, String text, List<@Nullable SqlType> types) {
+        Supplier<StatementHandle> planning =
+                () -> portals.planner().prepare(text, asOf.query(), types);
+        return asOf.time().parameter() > 0
+                ? planning.get()
+                : transactions.withCatalog(catalogAt(timestampOf(asOf.time())), planning);
+    }
+
+    /// Opens the query of a CREATE TABLE AS, each time at the same snapshot.
+    Supplier<PastQuery> queryFor(
+            UtilityStatement.AsOf asOf,
+            StatementHandle handle,
+            @Nullable Object[] values,
+            StatementContext parent) {
+        Timestamp snapshot = timestampOf(asOf.time());
+        return () -> {
+            Catalog catalog = catalogAt(snapshot);
+            return new PastRows(
+                    transactions,
+                    portals.runner(),
+                    parent,
+                    services.transactions().beginAt(READER, snapshot),
+                    catalog,
+                    new RowStatement(
+                            schema ->
+                                    portals.planner()
+                                            .plan(
+                                                    asOf.query(),
+                                                    schema,
+                                                    new ArrayList<>(handle.parameters())),
+                            values,
+                            null),
+                    values);
+        };
     }
 
     /// Runs a query in a transaction of its own.
@@ -120,7 +182,7 @@ final class Snapshots {
         }
     }
 
-    private Timestamp timestampOf(SystemTime time) {
+    Timestamp timestampOf(SystemTime time) {
         return SnapshotNames.systemTime(time, session.format(), now(), services);
     }
 

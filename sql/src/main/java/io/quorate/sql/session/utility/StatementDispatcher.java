@@ -13,6 +13,9 @@ import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.region.RegionListing;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.restore.Flashback;
+import io.quorate.sql.ddl.restore.History;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -21,6 +24,7 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.SystemTime;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
@@ -43,11 +47,15 @@ import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.type.SqlType;
+import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -114,8 +122,9 @@ public final class StatementDispatcher implements ClientStatements {
         if (statement instanceof UtilityStatement.Call call) {
             return calls.prepare(text, call, declaredTypes);
         }
-        return statement instanceof UtilityStatement.AsOf asOf
-                ? snapshots.describe(asOf, text, declaredTypes)
+        SystemTime time = TimeParameters.timeOf(statement);
+        return time != null
+                ? snapshots.describe(statement, time, text, declaredTypes)
                 : StatementHandle.ofUtility(session, statement, text, columnsOf(statement));
     }
 
@@ -161,6 +170,15 @@ public final class StatementDispatcher implements ClientStatements {
     /// Continues the index jobs that a dead node left on a table.
     public void resumeIndexJobs(long table) {
         concurrent(schemaChange(runner.beginUtility())).resume(table);
+    }
+
+    /// Runs a schema change that has no SQL form, as a statement of the session's transaction.
+    public void applySchemaChange(Consumer<DdlSession> change) {
+        SchemaChange ddl = schemaChange(runner.beginUtility());
+        runner.changeSchema(() -> {
+            change.accept(ddl);
+            return ddl;
+        });
     }
 
     private void requireReady(Statement statement) {
@@ -214,7 +232,7 @@ public final class StatementDispatcher implements ClientStatements {
 
     private UtilityResult dispatch(
             StatementHandle handle, @Nullable Object[] values, StatementContext context) {
-        Statement statement = handle.statement();
+        Statement statement = TimeParameters.bind(handle, values);
         return switch (statement) {
             case TransactionStatement transaction -> done(transactionStatements.run(transaction));
             case SessionStatement.Set set -> done(settings.set(set));
@@ -236,6 +254,18 @@ public final class StatementDispatcher implements ClientStatements {
                 yield done("NOTIFY");
             }
             case SessionStatement.Lock lock -> done(transactionStatements.lock(lock));
+            case TableStatement.CreateTableAs create
+                    when create.source() instanceof UtilityStatement.AsOf asOf ->
+                    done(
+                            changeSchema(
+                                    create,
+                                    schemaChange(context)
+                                            .withPastQuery(
+                                                    snapshots.queryFor(
+                                                            asOf, handle, values, context))));
+            case UtilityStatement.Flashback flashback ->
+                    done(flashback(flashback, schemaChange(context)));
+            case UtilityStatement.AlterSystem alter -> done(alterSystem(alter));
             case TableStatement _,
                     ObjectStatement _,
                     RoleStatement _,
@@ -319,6 +349,37 @@ public final class StatementDispatcher implements ClientStatements {
                                 : services.ddlStatements().run(statement, ddl));
         ddl.replanPendingChecks();
         return done;
+    }
+
+    private String flashback(UtilityStatement.Flashback statement, SchemaChange ddl) {
+        SystemTime time = statement.time();
+        Timestamp at = time == null ? null : snapshots.timestampOf(time);
+        History history =
+                new History(
+                        services.transactions(),
+                        services.regions(),
+                        services.schemas(),
+                        services.meta());
+        String tag = runner.changeSchema(() -> new Flashback(history, ddl).run(statement, at));
+        ddl.replanPendingChecks();
+        return tag;
+    }
+
+    private String alterSystem(UtilityStatement.AlterSystem statement) {
+        if (transactions.isInBlock()) {
+            throw new QuorateException(
+                    ErrorCode.ACTIVE_SQL_TRANSACTION,
+                    "ALTER SYSTEM cannot run inside a transaction block");
+        }
+        Map<String, @Nullable String> changed =
+                settings.changedInCluster(statement.change(), services.schemas().catalog());
+        if (services.env().clusterVersion() < ClusterSettings.CLUSTER_VERSION) {
+            throw ClusterSettings.clusterTooOld();
+        }
+        return runner.changeSchema(() -> {
+            changed.forEach(transactions.changes()::putSetting);
+            return "ALTER SYSTEM";
+        });
     }
 
     private SchemaChange schemaChange(StatementContext context) {

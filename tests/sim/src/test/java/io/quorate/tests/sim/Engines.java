@@ -8,6 +8,7 @@ import io.quorate.region.api.MergePolicy;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
 import io.quorate.txn.api.GarbageConfig;
+import io.quorate.txn.api.Graveyard;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class Engines {
 
     private final Map<NodeId, QuorateSql> engines = new TreeMap<>();
 
+    private final Map<NodeId, Graveyard> graveyards = new TreeMap<>();
     private final GarbageConfig garbage;
 
     public Engines() {
@@ -44,13 +46,19 @@ public final class Engines {
                         1,
                         PROCESSORS);
         engine.start();
-        node.transactions()
-                .collectGarbage(node.tso().meta()::currentNodes, garbage, engine.graveyard());
+        Graveyard graveyard = engine.graveyard();
+        graveyards.put(node.id(), graveyard);
+        node.transactions().collectGarbage(node.tso().meta()::currentNodes, garbage, graveyard);
         engines.put(node.id(), engine);
     }
 
     QuorateSql of(NodeId node) {
         return Check.present(engines.get(node), "a node that is used has an engine");
+    }
+
+    /// The node's own collector uses it only while the node leads the oracle.
+    public Graveyard graveyardOf(NodeId node) {
+        return Check.present(graveyards.get(node), "a node that is used has an engine");
     }
 
     @Nullable ReplicaPolicy policyOf(NodeId node) {

@@ -9,6 +9,7 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -41,15 +42,29 @@ public final class SqlConversation implements AutoCloseable {
         return session.attend(() -> carryOut(sql, ""));
     }
 
+    /// As [#execute(String)], with one parameter in text form.
+    ///
+    /// @param type its oid; 0 lets the statement decide
+    public List<@Nullable Object[]> execute(String sql, int type, @Nullable String value) {
+        List<@Nullable ByteSlice> values =
+                Collections.singletonList(value == null ? null : ByteSlice.utf8(value));
+        return session.attend(() -> carryOut(sql, new int[] {type}, values, ""));
+    }
+
     /// Carries out COPY FROM STDIN.
     public void copyIn(String sql, String data) {
         session.attend(() -> carryOut(sql, data));
     }
 
     private List<@Nullable Object[]> carryOut(String sql, String copyData) {
+        return carryOut(sql, new int[0], List.of(), copyData);
+    }
+
+    private List<@Nullable Object[]> carryOut(
+            String sql, int[] types, List<@Nullable ByteSlice> values, String copyData) {
         List<@Nullable Object[]> rows = new ArrayList<>();
         try (Portal portal =
-                session.bind(session.prepare(sql, new int[0]), List.of(), new boolean[0])) {
+                session.bind(session.prepare(sql, types), values, new boolean[values.size()])) {
             session.expectSync();
             if (portal.execute(0, rows::add) instanceof Portal.Outcome.CopyIn(CopyInSink sink)) {
                 sink.data(ByteSlice.utf8(copyData));

@@ -23,6 +23,7 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.BackupWire;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.internal.PartialRestore;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.GarbageConfig;
@@ -126,6 +127,14 @@ public final class BackupCluster implements Gateways, AutoCloseable {
         try {
             new RestoreJob(context(), directory).run(at);
             return true;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    void restorePart(Path directory, @Nullable Timestamp at, PartialRestore.Selection selection) {
+        try {
+            new RestoreJob(context(), directory).runPart(at, selection, random.nextLong());
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.QuorateSql;
@@ -19,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +32,16 @@ final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
     private final Map<NodeId, Env> lives = new TreeMap<>();
 
     SimulatedDatabase(long seed) {
+        this(seed, false);
+    }
+
+    /// @param honorsHolds leaves out the cluster's own garbage collector, which asks no SQL engine what to keep
+    SimulatedDatabase(long seed, boolean honorsHolds) {
         world = new SimWorld(seed);
-        cluster = new Cluster(world, this::started);
+        cluster =
+                honorsHolds
+                        ? Cluster.withoutCollector(world, SplitConfig.STANDARD, this::started)
+                        : new Cluster(world, this::started);
         awaitOpen();
     }
 
@@ -101,12 +111,18 @@ final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
 
     /// Runs statements on the calling thread, and answers as a [Interleaving.Connection].
     static String execute(SqlConversation sql, String statements) {
-        try {
+        return answerOf(() -> {
             List<Object[]> rows = List.of();
             for (String statement : statements.split("; ", -1)) {
                 rows = sql.execute(statement);
             }
-            return rows.stream()
+            return rows;
+        });
+    }
+
+    private static String answerOf(Supplier<List<Object[]>> statements) {
+        try {
+            return statements.get().stream()
                     .map(row ->
                             Arrays.stream(row)
                                     .map(SimulatedDatabase::text)
@@ -193,6 +209,16 @@ final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
                             return "ERROR " + error.code().sqlState();
                         }
                     });
+        }
+
+        /// See [SqlConversation#execute(String, int, String)].
+        String ask(String statement, int type, @Nullable String value) {
+            return world.call(env, () -> answerOf(() -> sql.execute(statement, type, value)));
+        }
+
+        /// The messages since the last call.
+        List<String> notices() {
+            return world.call(env, sql::takeNotices);
         }
 
         void run(String statements) {

@@ -1,0 +1,37 @@
+package io.quorate.sql.ddl.backfill;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.load.KeySink;
+import io.quorate.sql.row.Keys;
+import io.quorate.txn.api.Transaction;
+import java.util.List;
+
+/// Copies rows and index entries as bytes. They hold no ids of objects, so they are valid under any table's prefixes.
+public final class KeyCopies {
+    private KeyCopies() {}
+
+    /// @param to has the indexes of `from` in the same order, under prefixes that no committed schema knows
+    public static void copy(
+            Transaction source, TableDescriptor from, TableDescriptor to, KeySink target) {
+        List<ByteSlice> oldPrefixes = Keys.prefixesOf(from);
+        List<ByteSlice> newPrefixes = Keys.prefixesOf(to);
+        for (int i = 0; i < oldPrefixes.size(); i++) {
+            copy(source, oldPrefixes.get(i), newPrefixes.get(i), target);
+        }
+    }
+
+    private static void copy(Transaction source, ByteSlice from, ByteSlice to, KeySink target) {
+        try (Transaction.RowCursor rows = source.scan(KeyRange.prefix(from), false, 0)) {
+            for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
+                target.add(to.concat(row.key().slice(from.length())), row.value(), null);
+                target.sendIfFull();
+                Cancellation.step();
+            }
+        }
+        target.endRun();
+    }
+}

@@ -1,0 +1,100 @@
+package io.quorate.sql.ddl.restore;
+
+import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds in the live database what stands for an object of a [RestoreSource]: the object itself where oids are comparable,
+/// or else the one that has its name. Each method returns null if there is none.
+record Counterparts(RestoreSource source, Schema live) {
+    /// No type has this oid.
+    private static final long NO_TYPE = -1;
+
+    @Nullable Relation of(Relation relation) {
+        Relation same = source.isOwnPast() ? live.relation(relation.oid()) : null;
+        return same != null ? same : live.find(relation.schema(), relation.name(), List.of());
+    }
+
+    @Nullable TypeDescriptor of(TypeDescriptor type) {
+        TypeDescriptor same = source.isOwnPast() ? live.typeOrRowType(type.oid()) : null;
+        return same != null ? same : live.findTypeOrRowType(type.schema(), type.name(), List.of());
+    }
+
+    @Nullable SequenceDescriptor of(SequenceDescriptor sequence) {
+        SequenceDescriptor same = source.isOwnPast() ? live.sequence(sequence.oid()) : null;
+        return same != null
+                ? same
+                : live.findSequence(sequence.schema(), sequence.name(), List.of());
+    }
+
+    @Nullable CollationDescriptor of(CollationDescriptor collation) {
+        CollationDescriptor same = source.isOwnPast() ? live.collation(collation.oid()) : null;
+        return same != null
+                ? same
+                : live.findCollation(collation.schema(), collation.name(), List.of());
+    }
+
+    @Nullable TextSearchDescriptor of(TextSearchDescriptor configuration) {
+        TextSearchDescriptor same =
+                source.isOwnPast() ? live.searchConfiguration(configuration.oid()) : null;
+        if (same != null) {
+            return same;
+        }
+        return live.database().searchConfigurations().stream()
+                .filter(each ->
+                        each.name().equals(configuration.name())
+                                && each.schemaIn(live)
+                                        .equals(configuration.schemaIn(source.schema())))
+                .findAny()
+                .orElse(null);
+    }
+
+    /// @param restored the oids of the tables that are being restored. No live routine takes their row types
+    @Nullable RoutineDescriptor of(RoutineDescriptor routine, Set<Long> restored) {
+        List<Long> inputs =
+                routine.inputTypes().stream().map(oid -> typeOid(oid, restored)).toList();
+        RoutineDescriptor same = source.isOwnPast() ? live.routine(routine.oid()) : null;
+        return Stream.concat(
+                        Stream.ofNullable(same),
+                        live.findRoutines(routine.schema(), routine.name(), List.of()).stream())
+                .filter(each -> each.inputTypes().equals(inputs))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// The column of `now`, the counterpart of `old`, that stands for a column of `old` and has its type.
+    @Nullable ColumnDescriptor columnOf(TableDescriptor now, TableDescriptor old, int id) {
+        ColumnDescriptor was = old.columns().get(old.positionOf(id));
+        ColumnDescriptor column;
+        if (source.isOwnPast() && now.oid() == old.oid()) {
+            int position = now.positionOf(id);
+            column = position < 0 ? null : now.columns().get(position);
+        } else {
+            column = now.column(was.name());
+        }
+        return column != null && column.type().oid() == typeOid(was.type().oid(), Set.of())
+                ? column
+                : null;
+    }
+
+    /// The live oid of a type or array type.
+    long typeOid(long oid, Set<Long> restored) {
+        TypeDescriptor element = source.schema().typeOfElements(oid);
+        TypeDescriptor type = element != null ? element : source.schema().typeOrRowType(oid);
+        if (type == null || type instanceof TypeDescriptor.ExtensionType) {
+            return oid;
+        }
+        TypeDescriptor found = restored.contains(type.oid()) ? null : of(type);
+        return found == null ? NO_TYPE : element != null ? found.arrayOid() : found.oid();
+    }
+}

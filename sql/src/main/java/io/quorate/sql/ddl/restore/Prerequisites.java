@@ -1,0 +1,435 @@
+package io.quorate.sql.ddl.restore;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.Renumbering;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.catalog.TypeDescriptor.EnumType;
+import io.quorate.sql.catalog.TypeDescriptor.ExtensionType;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.table.ExclusionChanges;
+import io.quorate.sql.function.Volatility;
+import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.row.IndexTerms;
+import io.quorate.sql.stored.BoundIds;
+import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What the definitions of restored tables refer to, foreign keys and roles aside. An object that the live database has is
+/// used as it is, if it still fits. Missing types, routines, collations and sequences are restored too. Anything else that is
+/// missing fails the restore.
+final class Prerequisites {
+    /// Lower oids are those of built-in objects.
+    private static final long USER_OIDS = 16_384;
+
+    private final RestoreSource source;
+    private final Schema past;
+    private final Schema live;
+    private final Counterparts counterparts;
+    private final DdlSession session;
+
+    /// The oids of the tables and sequences that are restored anyway.
+    private final Set<Long> restored;
+
+    private final Deque<Need> open = new ArrayDeque<>();
+    private final Set<Long> settled = new HashSet<>();
+
+    /// The types that descriptors hold a copy of. A table among them must still have the same row type.
+    private final Set<Long> storedTypes = new HashSet<>();
+
+    private final Map<Long, Long> liveOids = new TreeMap<>();
+
+    /// Pairs whose definitions are compared once all ids are known.
+    private final Map<TypeDescriptor, TypeDescriptor> liveTypes = new LinkedHashMap<>();
+
+    private SchemaObjects missing = SchemaObjects.NONE;
+
+    /// @param isRequired false for what only the old definition of a live type refers to
+    private record Need(long oid, int column, boolean isRequired) {}
+
+    /// @param objects the tables and sequences to restore
+    Prerequisites(RestoreSource source, SchemaObjects objects, DdlSession session) {
+        this.source = source;
+        this.session = session;
+        past = source.schema();
+        live = session.changes().known();
+        counterparts = new Counterparts(source, live);
+        restored = new HashSet<>(objects.tables().keySet());
+        restored.addAll(objects.sequences().keySet());
+        objects.tables().values().forEach(this::addNeedsOf);
+        for (Need need = open.poll(); need != null; need = open.poll()) {
+            Cancellation.step();
+            resolve(need);
+        }
+    }
+
+    /// What has to be restored with the tables.
+    SchemaObjects missing() {
+        return missing;
+    }
+
+    /// Makes references lead to the live objects, and throws if a live type might not take the old values.
+    void redirect(Renumbering numbers) {
+        liveOids.forEach(numbers::redirect);
+        BoundIds sql = new BoundIds(past, numbers::id);
+        liveTypes.forEach((old, now) -> {
+            TypeDescriptor renumbered =
+                    (TypeDescriptor) numbers.apply((Record) old, sql::replaceIn);
+            if (!takesValuesOf(now, renumbered)) {
+                throw changed("type", old.name());
+            }
+        });
+    }
+
+    private void addNeedsOf(TableDescriptor table) {
+        for (ColumnDescriptor column : table.columns()) {
+            need(column.type(), true);
+            need(column.domain(), true);
+            need(Dependencies.of(column.defaultSql(), past), true);
+        }
+        table.collations().forEach(collation -> need(collation.oid(), true));
+        table.checks().forEach(check -> need(Dependencies.of(check.expressionSql(), past), true));
+        for (TriggerDescriptor trigger : table.triggers()) {
+            need(Dependencies.of(trigger, table, past), true);
+            need(trigger.referencedTable(), true);
+        }
+        table.rowSecurity().policies().forEach(policy -> need(Dependencies.of(policy, past), true));
+        table.inheritance().keys().forEach(key -> need(Dependencies.of(key, past), true));
+        if (table.partitioning() != null) {
+            table.partitioning().allKeys().forEach(key -> need(Dependencies.of(key, past), true));
+        }
+        if (table.query() != null) {
+            need(Dependencies.of(table.query().definition(), past), true);
+        }
+        for (IndexDescriptor index : table.secondary()) {
+            if (!index.isOrdered()) {
+                IndexTerms.classesOf(index).stream()
+                        .map(OperatorClass::extension)
+                        .filter(Objects::nonNull)
+                        .forEach(this::requireExtension);
+            } else if (index.isExclusion()
+                    && ExclusionChanges.extensionClassOf(table, index) != null) {
+                requireExtension(AvailableExtension.BTREE_GIST.sqlName());
+            }
+        }
+    }
+
+    private void addNeedsOf(TypeDescriptor type, boolean isRequired) {
+        need(type.type(), isRequired);
+        switch (type) {
+            case DomainType domain -> {
+                need(domain.domain(), isRequired);
+                if (domain.collation() != null) {
+                    need(domain.collation().oid(), isRequired);
+                }
+                need(Dependencies.of(domain.defaultSql(), past), isRequired);
+                for (CheckDescriptor check : domain.checks()) {
+                    need(Dependencies.of(check.expressionSql(), past), isRequired);
+                }
+            }
+            case CompositeType composite ->
+                    composite.domains().forEach(field -> need(field.domain(), isRequired));
+            case EnumType _, ExtensionType _ -> {}
+        }
+    }
+
+    private void need(SqlType type, boolean isRequired) {
+        SqlType itself = Objects.requireNonNullElse(type.element(), type);
+        storedTypes.add((long) itself.oid());
+        need(itself.oid(), isRequired);
+        itself.fields().forEach(field -> need(field.type(), isRequired));
+    }
+
+    private void need(long oid, boolean isRequired) {
+        open.add(new Need(oid, 0, isRequired));
+    }
+
+    private void need(Set<Dependencies.Target> targets, boolean isRequired) {
+        targets.forEach(target -> open.add(new Need(target.oid(), target.column(), isRequired)));
+    }
+
+    private void resolve(Need need) {
+        TypeDescriptor element = past.typeOfElements(need.oid());
+        long oid = element == null ? need.oid() : element.oid();
+        TypeDescriptor type = past.type(oid);
+        RoutineDescriptor routine = past.routine(oid);
+        CollationDescriptor collation = past.collation(oid);
+        SequenceDescriptor sequence = past.sequence(oid);
+        Relation relation = past.relation(oid);
+        TableDescriptor owner = past.tableWithPart(oid);
+        if (type instanceof ExtensionType provided) {
+            if (need.isRequired()) {
+                requireExtension(provided.extension().name());
+            }
+        } else if (oid < USER_OIDS
+                || settled.contains(oid)
+                || restored.contains(oid)
+                || (owner != null && restored.contains(owner.oid()))) {
+            return;
+        } else if (type != null) {
+            resolve(type, need.isRequired());
+        } else if (routine != null) {
+            resolve(routine, need.isRequired());
+        } else if (collation != null) {
+            resolve(collation, need.isRequired());
+        } else if (sequence != null) {
+            resolve(sequence, need.isRequired());
+        } else if (relation != null) {
+            resolve(relation, need);
+        } else if (need.isRequired()) {
+            resolveOther(oid, owner);
+        }
+    }
+
+    private void resolve(TypeDescriptor type, boolean isRequired) {
+        TypeDescriptor now = counterparts.of(type);
+        if (now != null) {
+            use(type.oid(), now.oid());
+            liveOids.put(type.arrayOid(), now.arrayOid());
+            liveTypes.put(type, now);
+            addNeedsOf(type, false);
+        } else if (isRequired) {
+            settled.add(type.oid());
+            missing = missing.with(type);
+            addNeedsOf(type, true);
+        }
+    }
+
+    private void resolve(RoutineDescriptor routine, boolean isRequired) {
+        RoutineDescriptor now = counterparts.of(routine, restored);
+        if (now != null) {
+            if (now.kind() != routine.kind()
+                    || now.returnsSet() != routine.returnsSet()
+                    || now.typeOid() != counterparts.typeOid(routine.typeOid(), restored)) {
+                throw changed("function", routine.name());
+            }
+            if (routine.attributes().volatility() == Volatility.IMMUTABLE
+                    && routine.body() instanceof RoutineDescriptor.Source
+                    && !routine.body().equals(now.body())) {
+                session.warn(
+                        "01000",
+                        "function \"%s\" has another body now; reindex the restored indexes that call it"
+                                .formatted(now.name()));
+            }
+            use(routine.oid(), now.oid());
+        } else if (isRequired) {
+            settled.add(routine.oid());
+            missing = missing.with(routine);
+            need(Dependencies.of(routine, past), true);
+        }
+    }
+
+    private void resolve(CollationDescriptor collation, boolean isRequired) {
+        CollationDescriptor now = counterparts.of(collation);
+        if (now != null) {
+            if (now.isIcu() != collation.isIcu() || !now.locale().equals(collation.locale())) {
+                throw changed("collation", collation.name());
+            }
+            use(collation.oid(), now.oid());
+        } else if (isRequired) {
+            settled.add(collation.oid());
+            missing = missing.with(collation);
+        }
+    }
+
+    private void resolve(SequenceDescriptor sequence, boolean isRequired) {
+        SequenceDescriptor now = counterparts.of(sequence);
+        if (now != null) {
+            // In the cluster's own past, the same counter may only seem ahead by what it had
+            // logged.
+            boolean isSameCounter = source.isOwnPast() && now.counter() == sequence.counter();
+            if (!isSameCounter
+                    && RestoredSequences.isBehind(now, source.positionOf(sequence), session)) {
+                session.warn(
+                        "01000",
+                        "sequence \"%s\" stands before its old position, and may repeat values of the restored rows"
+                                .formatted(now.name()));
+            }
+            use(sequence.oid(), now.oid());
+        } else if (isRequired) {
+            settled.add(sequence.oid());
+            missing = missing.with(sequence.withOwner(0, 0));
+        }
+    }
+
+    /// Stored queries know the columns of other relations by number. A relation is never settled, since each of its
+    /// columns is a need of its own.
+    private void resolve(Relation relation, Need need) {
+        Relation now = counterparts.of(relation);
+        if (now == null || now instanceof SystemView) {
+            if (need.isRequired()) {
+                throw absent(relation.kind(), relation.schema(), relation.name());
+            }
+            return;
+        }
+        liveOids.put(relation.oid(), now.oid());
+        if (need.column() != 0 && !hasColumn(now, relation, need.column())) {
+            throw changed(relation.kind(), relation.name());
+        }
+        if (relation instanceof TableDescriptor table && storedTypes.contains(table.oid())) {
+            if (!(now instanceof TableDescriptor successor)) {
+                throw changed(relation.kind(), relation.name());
+            }
+            if (liveTypes.put(table.rowType(), successor.rowType()) == null) {
+                addNeedsOf(table.rowType(), false);
+            }
+        }
+    }
+
+    private boolean hasColumn(Relation now, Relation old, int number) {
+        if (old instanceof TableDescriptor table && now instanceof TableDescriptor successor) {
+            ColumnDescriptor column = counterparts.columnOf(successor, table, number);
+            return column != null && column.id() == number;
+        }
+        if (old instanceof ViewDescriptor && now instanceof ViewDescriptor) {
+            // A view's columns can only be renamed or added to.
+            boolean isSame = source.isOwnPast() && now.oid() == old.oid();
+            RelationColumn was = old.columns().get(number - 1);
+            RelationColumn column =
+                    number <= now.columns().size() ? now.columns().get(number - 1) : null;
+            return column != null
+                    && (isSame || column.name().equals(was.name()))
+                    && column.type().oid() == counterparts.typeOid(was.type().oid(), restored);
+        }
+        return false;
+    }
+
+    /// What only calls of extensions and `reg…` constants name. The oid of a dropped object stays as it is.
+    ///
+    /// @param owner the table that has an index of this oid, if any
+    private void resolveOther(long oid, @Nullable TableDescriptor owner) {
+        settled.add(oid);
+        past.database().extensions().stream()
+                .filter(extension -> extension.oid() == oid)
+                .forEach(extension -> requireExtension(extension.name()));
+        TextSearchDescriptor configuration = past.searchConfiguration(oid);
+        if (configuration != null) {
+            TextSearchDescriptor now = counterparts.of(configuration);
+            if (now == null) {
+                throw absent(
+                        TextSearchDescriptor.NOUN,
+                        configuration.schemaIn(past),
+                        configuration.name());
+            }
+            use(oid, now.oid());
+        }
+        for (NamespaceDescriptor namespace : past.namespaces()) {
+            if (namespace.oid() == oid) {
+                NamespaceDescriptor now = live.namespace(namespace.name());
+                if (now == null) {
+                    throw DdlErrors.missingSchema(namespace.name());
+                }
+                use(oid, now.oid());
+            }
+        }
+        IndexDescriptor index = owner == null ? null : owner.index(oid);
+        if (owner != null && index != null) {
+            TableDescriptor table = live.findTableOfIndex(owner.schema(), index.name(), List.of());
+            if (table == null) {
+                throw absent("index", owner.schema(), index.name());
+            }
+            table.indexes().stream()
+                    .filter(each -> each.name().equals(index.name()))
+                    .forEach(each -> use(oid, each.oid()));
+        }
+    }
+
+    private void use(long old, long now) {
+        settled.add(old);
+        liveOids.put(old, now);
+    }
+
+    private void requireExtension(String name) {
+        if (live.database().extension(name) == null) {
+            throw new QuorateException(
+                            ErrorCode.UNDEFINED_OBJECT,
+                            "extension \"" + name + "\" is needed by the table to restore")
+                    .withHint("Run CREATE EXTENSION first.");
+        }
+    }
+
+    /// @param old with live ids
+    private boolean takesValuesOf(TypeDescriptor now, TypeDescriptor old) {
+        if (!now.type().equals(old.type())) {
+            return false;
+        }
+        return switch (old) {
+            case EnumType was ->
+                    now instanceof EnumType is
+                            && was.labels().stream().allMatch(label -> hasLabel(is, label));
+            case DomainType was ->
+                    now instanceof DomainType is
+                            && is.domain() == was.domain()
+                            && Objects.equals(is.collation(), was.collation())
+                            && (was.notNull() || !is.notNull())
+                            && validatedChecks(was).containsAll(validatedChecks(is));
+            case CompositeType was ->
+                    now instanceof CompositeType is
+                            && Set.copyOf(is.domains()).equals(Set.copyOf(was.domains()));
+            case ExtensionType _ -> throw Check.unreachable("an extension's type is not compared");
+        };
+    }
+
+    /// Rows hold the order of a label. In the same type its text may have been changed.
+    private boolean hasLabel(EnumType type, TypeDescriptor.Label old) {
+        TypeDescriptor.Label label = type.label(old.order());
+        return label != null
+                && (label.text().equals(old.text())
+                        || (source.isOwnPast() && past.type(type.oid()) != null));
+    }
+
+    private static List<String> validatedChecks(DomainType domain) {
+        return domain.checks().stream()
+                .filter(CheckDescriptor::validated)
+                .map(CheckDescriptor::expressionSql)
+                .toList();
+    }
+
+    private static QuorateException changed(String kind, String name) {
+        return new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "%s \"%s\" is not defined as the table to restore needs it"
+                                .formatted(kind, name))
+                .withHint("Undo its change first, or restore the whole database from a backup.");
+    }
+
+    private static QuorateException absent(String kind, String schema, String name) {
+        return new QuorateException(
+                        ErrorCode.UNDEFINED_OBJECT,
+                        "%s \"%s.%s\" is needed by the table to restore, and does not exist"
+                                .formatted(kind, schema, name))
+                .withHint("Restore or create it first.");
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorate.sql.ddl.restore;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexAttribute;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.sequence.CounterStore;
+import io.quorate.sql.stored.BoundIds;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A database as it was, in the cluster's past or in a backup.
+///
+/// @param isOwnPast whether its oids mean the same objects in the live catalog. Otherwise only names relate them
+/// @param catalogRows gives the catalog's rows of that time, for the counters of sequences
+public record RestoreSource(
+        Schema schema, boolean isOwnPast, Function<ByteSlice, @Nullable ByteSlice> catalogRows) {
+    SequencePosition positionOf(SequenceDescriptor sequence) {
+        return CounterStore.positionIn(catalogRows, sequence);
+    }
+
+    /// Of a table's descriptor, what a restore brings back: nothing continues the index jobs that were running.
+    public static TableDescriptor withoutUnfinishedIndexes(TableDescriptor table) {
+        TableDescriptor finished = table;
+        for (IndexDescriptor index : table.secondary()) {
+            if (!index.isValid()) {
+                finished = finished.withoutIndex(index.oid());
+            }
+        }
+        return finished;
+    }
+
+    /// As [TableDescriptor#withStorage], for keys that are copied as they are.
+    public static TableDescriptor movedTo(TableDescriptor table, long storage) {
+        TableDescriptor moved = table.withStorage(storage);
+        for (IndexDescriptor index : table.secondary()) {
+            IndexAttribute.IcuVersion built = index.attribute(IndexAttribute.IcuVersion.class);
+            if (built != null) {
+                moved =
+                        moved.withIndex(
+                                Check.present(moved.index(index.oid()), "it has moved")
+                                        .with(built));
+            }
+        }
+        return moved.withStatistics(table.statistics());
+    }
+
+    /// Without its unfinished indexes, with a warning for each, and for columns that hold oids.
+    ///
+    /// @param keepsIds whether the restored objects have their old oids
+    static TableDescriptor restorable(TableDescriptor table, boolean keepsIds, DdlSession session) {
+        for (IndexDescriptor index : table.secondary()) {
+            if (!index.isValid()) {
+                session.warn(
+                        "01000",
+                        "index \"%s\" was being built or dropped, and is not restored"
+                                .formatted(index.name()));
+            }
+        }
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            if (!keepsIds && BoundIds.holdsIds(column.type())) {
+                session.warn(
+                        "01000",
+                        "column \"%s\" of table \"%s\" keeps its OIDs, although restored objects get new ones"
+                                .formatted(column.name(), table.name()));
+            }
+        }
+        return withoutUnfinishedIndexes(table);
+    }
+}

@@ -1,0 +1,67 @@
+package io.quorate.sql.session.setting;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Catalog;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The settings that hold for the whole cluster. ALTER SYSTEM stores them in the catalog, and sessions can only read them.
+public final class ClusterSettings {
+    /// The first that stores them.
+    public static final int CLUSTER_VERSION = 3;
+
+    private static final String HISTORY_RETENTION = "history_retention";
+
+    /// The outcome of a commit can be asked for ten minutes, so no less is kept.
+    private static final NumberRule RETENTION = new NumberRule(true, "s", 600, 30 * 86_400);
+
+    /// By lower-case name.
+    static final Map<String, SettingDefinition> ALL =
+            Map.of(HISTORY_RETENTION, define(HISTORY_RETENTION, "10min", RETENTION));
+
+    private ClusterSettings() {}
+
+    private static SettingDefinition define(String name, String value, ValueRule rule) {
+        return new SettingDefinition(name, value, SettingDefinition.Effect.READ_ONLY, rule);
+    }
+
+    /// Checks a change, and returns the value in its normal form.
+    ///
+    /// @param name in lower case
+    /// @param value null for the default
+    public static @Nullable String accept(
+            String name, @Nullable String value, Consumer<String> warnings) {
+        SettingDefinition definition = ALL.get(name);
+        if (definition == null) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "ALTER SYSTEM is not supported for parameter \"" + name + "\"")
+                    .withHint(
+                            "It changes only %s. ALTER DATABASE and ALTER ROLE set defaults for sessions."
+                                    .formatted(String.join(", ", new TreeSet<>(ALL.keySet()))));
+        }
+        return value == null
+                ? null
+                : definition
+                        .rule()
+                        .accept(
+                                new ValueRule.Input(
+                                        name, value, definition.defaultValue(), warnings));
+    }
+
+    /// For how long old versions are to be kept; 0 if that is left to the collector's default.
+    public static long historyRetentionMillis(Catalog catalog) {
+        String value = catalog.settings().get(HISTORY_RETENTION);
+        return value == null ? 0 : RETENTION.amount(value) * 1_000;
+    }
+
+    public static QuorateException clusterTooOld() {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "settings of ALTER SYSTEM need cluster version " + CLUSTER_VERSION)
+                .withHint("Upgrade all nodes first.");
+    }
+}

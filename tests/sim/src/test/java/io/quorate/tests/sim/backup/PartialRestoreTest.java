@@ -1,0 +1,116 @@
+package io.quorate.tests.sim.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.internal.PartialRestore.Selection;
+import io.quorate.tests.sim.ShopSchema;
+import io.quorate.tso.api.Timestamp;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// One database or table of a backup goes into a cluster that is in use: the same one, or another with other oids.
+class PartialRestoreTest {
+    private static final String FIRST = QuorateSql.DATABASE;
+
+    @TempDir private Path directory = Path.of("");
+
+    @Test
+    void aDatabaseOrATableReturnsBesideWhatIsThere() {
+        List<String> before;
+        try (BackupCluster source = new BackupCluster(1, 0)) {
+            before = source.client(() -> intoItsOwnCluster(source));
+        }
+        try (BackupCluster target = new BackupCluster(2, 1)) {
+            target.client(() -> intoAnother(target, before));
+        }
+    }
+
+    private List<String> intoItsOwnCluster(BackupCluster cluster) {
+        cluster.sql(ShopSchema.ROLES + "; " + ShopSchema.CREATE);
+        cluster.sql(
+                "ALTER DATABASE quorate SET work_mem = '5MB'; CREATE VIEW totals AS SELECT sum(amount) FROM shop.orders");
+        List<String> before = description(cluster, FIRST);
+        cluster.backup(directory, false, Duration.ofHours(1));
+        Timestamp intact = cluster.now();
+        cluster.sql("CREATE TABLE later (x int); UPDATE shop.orders SET amount = 1");
+        cluster.sql("UPDATE shop.orders SET amount = id");
+        cluster.backup(directory, true, Duration.ZERO);
+
+        assertRefused(cluster, new Selection(FIRST, null, null, null), "already exists");
+        assertRefused(cluster, new Selection(FIRST, "shop.orders", null, null), "already exists");
+        assertRefused(cluster, new Selection(FIRST, "orders", null, null), "has no table orders");
+        assertRefused(cluster, new Selection("other", null, null, null), "has no database");
+
+        // Garbage collection has rounds enough to take rows that no catalog names yet.
+        AtomicInteger calls = new AtomicInteger();
+        cluster.beforeCall =
+                () -> {
+                    if (calls.incrementAndGet() == 8) {
+                        cluster.sleep(Duration.ofSeconds(5));
+                    }
+                };
+        cluster.restorePart(directory, intact, new Selection(FIRST, null, "copy", null));
+        assertThat(description(cluster, "copy")).isEqualTo(before);
+        assertThat(
+                        cluster.sql(
+                                1,
+                                "copy",
+                                "TABLE totals; SHOW work_mem; SELECT to_regclass('later'); "
+                                        + ShopSchema.INSERT))
+                .containsExactly("1830", "5MB", "null", "true");
+
+        cluster.restorePart(
+                directory, null, new Selection(FIRST, "shop.orders", "public.\"Old\"", null));
+        assertThat(
+                        cluster.sql(
+                                "ADMIN CHECK TABLE \"Old\"; SELECT count(*) FROM \"Old\" o JOIN shop.orders n USING (id, state, note)"))
+                .containsExactly("60");
+        return before;
+    }
+
+    private boolean intoAnother(BackupCluster cluster, List<String> before) {
+        cluster.sql(
+                "CREATE TYPE taken AS ENUM ('a'); CREATE TABLE own AS SELECT 1 AS x; CREATE DATABASE parts");
+        Selection whole = new Selection(FIRST, null, "whole", null);
+        assertRefused(cluster, whole, "role \"keeper\" does not exist");
+        cluster.sql(ShopSchema.ROLES);
+        cluster.restorePart(directory, null, whole);
+        assertThat(description(cluster, "whole")).isEqualTo(before);
+
+        for (String table : List.of("shop.customer", "shop.orders", "shop.visit")) {
+            cluster.restorePart(directory, null, new Selection(FIRST, table, null, "parts"));
+        }
+        assertThat(description(cluster, "parts")).isEqualTo(before);
+        cluster.restorePart(directory, null, new Selection(FIRST, "shop.orders", "again", "parts"));
+        assertThat(
+                        cluster.sql(
+                                2,
+                                "parts",
+                                ShopSchema.INSERT
+                                        + "; SELECT count(*) FROM shop.again JOIN shop.orders USING (id, state)"))
+                .containsExactly("true", "60");
+
+        cluster.sql("CREATE SCHEMA shop; CREATE TYPE shop.state AS ENUM ('paid', 'new')");
+        assertRefused(
+                cluster,
+                new Selection(FIRST, "shop.orders", null, null),
+                "type \"state\" is not defined as");
+        assertThat(cluster.sql("TABLE own")).containsExactly("1");
+        return true;
+    }
+
+    private void assertRefused(BackupCluster cluster, Selection selection, String message) {
+        assertThatThrownBy(() -> cluster.restorePart(directory, null, selection))
+                .hasMessageContaining(message);
+    }
+
+    private static List<String> description(BackupCluster cluster, String database) {
+        return cluster.sql(0, database, String.join("; ", ShopSchema.DESCRIPTION));
+    }
+}

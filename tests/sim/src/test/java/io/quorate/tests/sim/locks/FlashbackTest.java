@@ -1,0 +1,262 @@
+package io.quorate.tests.sim.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.region.api.KeyRange;
+import io.quorate.tests.sim.ShopSchema;
+import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
+import io.quorate.tso.api.Timestamp;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// FLASHBACK TABLE and CREATE TABLE AS of the past, seen from several gateways. Without `history_retention` this cluster
+/// keeps old versions for a second.
+class FlashbackTest {
+    private static final int INT8 = 20;
+    private static final int INTERVAL = 1186;
+
+    private final SimulatedDatabase database = new SimulatedDatabase(1, true);
+    private final Session admin = database.connect(0);
+    private final Session other = database.connect(1);
+
+    FlashbackTest() {
+        admin.run("ALTER SYSTEM SET history_retention = '1h'");
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void aDroppedTableReturnsWithAllItsPartsAndPrerequisites() {
+        admin.run(ShopSchema.ROLES + "; " + ShopSchema.CREATE);
+        List<String> before = description();
+        String oid = admin.ask("SELECT 'shop.orders'::regclass::oid");
+        admin.run("CREATE VIEW totals AS SELECT sum(amount) FROM shop.orders");
+        admin.run("DROP SCHEMA shop CASCADE");
+        database.world.runFor(Duration.ofSeconds(4));
+
+        String all = "FLASHBACK TABLE shop.orders, shop.visit, shop.customer TO BEFORE DROP";
+        assertThat(other.ask("SET ROLE clerk; " + all)).isEqualTo("ERROR 42501");
+        other.run("RESET ROLE; BEGIN; " + all + "; ROLLBACK");
+        assertThat(admin.ask("TABLE shop.customer")).startsWith("ERROR");
+        admin.notices();
+        admin.run(all);
+        assertThat(admin.notices())
+                .contains("type \"state\" is restored too", "view totals is not restored");
+        assertThat(description()).isEqualTo(before);
+        assertThat(other.ask("SELECT 'shop.orders'::regclass::oid")).isEqualTo(oid);
+        assertThat(other.ask("SELECT count(*) FROM pg_constraint WHERE NOT convalidated"))
+                .isEqualTo("0");
+        assertThat(other.ask("SET ROLE clerk; SELECT count(*) FROM shop.orders")).isEqualTo("30");
+        assertThat(admin.ask(all)).isEqualTo("ERROR 42P01");
+
+        other.run(
+                "SET ROLE keeper; DROP TABLE shop.orders, shop.visit; DELETE FROM shop.customer WHERE id = 2");
+        other.run("BEGIN; FLASHBACK TABLE shop.orders, shop.visit TO BEFORE DROP");
+        assertThat(other.ask(ShopSchema.INSERT)).isEqualTo("t");
+        other.run("COMMIT");
+        assertThat(other.notices())
+                .anyMatch(each -> each.contains("\"orders\" is NOT VALID"))
+                .anyMatch(each -> each.contains("\"visit\" is not restored"));
+        assertThat(admin.ask("DELETE FROM shop.customer WHERE id = 1")).isEqualTo("ERROR 23503");
+        assertThat(admin.ask("ALTER TABLE shop.orders VALIDATE CONSTRAINT orders_customer_fkey"))
+                .isEqualTo("ERROR 23503");
+
+        admin.run("DROP TABLE shop.visit_early; FLASHBACK TABLE shop.visit_early TO BEFORE DROP");
+        assertThat(other.ask("SELECT count(*) FROM shop.visit")).isEqualTo("11");
+        admin.run(
+                "ALTER TABLE shop.visit ATTACH PARTITION shop.visit_early FOR VALUES FROM (0) TO (10)");
+        assertThat(other.ask("SELECT count(*) FROM shop.visit")).isEqualTo("20");
+
+        admin.run("DROP TABLE shop.orders; ALTER DOMAIN shop.amount ADD CHECK (VALUE < 10)");
+        assertThat(admin.ask("FLASHBACK TABLE shop.orders TO BEFORE DROP"))
+                .isEqualTo("ERROR 55000");
+    }
+
+    @Test
+    void aDropIsUndoneInPlaceUnlessItsTransactionWroteToTheTable() {
+        admin.run("CREATE TABLE t (id serial PRIMARY KEY, v int); CREATE INDEX ON t (v)");
+        admin.run("INSERT INTO t (v) VALUES (1), (2), (3)");
+        admin.run("ALTER TABLE t SPLIT AT (2), (3)");
+        String regions = "SHOW REGIONS FROM TABLE t";
+        int split = admin.ask(regions).split(", ", -1).length;
+        other.run("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE t");
+        admin.run("DROP TABLE t; FLASHBACK TABLE t TO BEFORE DROP");
+        assertThat(admin.ask(regions).split(", ", -1))
+                .as("a copy would lie in one region")
+                .hasSize(split)
+                .hasSizeGreaterThan(2);
+        assertThat(other.ask("INSERT INTO t VALUES (9, 9)")).isEqualTo("ERROR 40001");
+        other.run("ROLLBACK");
+
+        admin.run("BEGIN; DROP INDEX t_v_idx; UPDATE t SET v = 0; DROP TABLE t; COMMIT");
+        admin.run("CREATE TABLE t (id serial PRIMARY KEY)");
+        assertThat(admin.ask("FLASHBACK TABLE t TO BEFORE DROP")).isEqualTo("ERROR 42P07");
+        admin.run("BEGIN; FLASHBACK TABLE t TO BEFORE DROP RENAME TO u");
+        other.send("FLASHBACK TABLE t TO BEFORE DROP RENAME TO w");
+        assertThat(other.isDone()).isFalse();
+        admin.run("COMMIT");
+        assertThat(other.answer()).isEqualTo("ERROR 42P01");
+        assertThat(other.ask("ADMIN CHECK TABLE u; SELECT sum(v) FROM u")).isEqualTo("6");
+        assertThat(
+                        other.ask(
+                                "SELECT relname FROM pg_class WHERE relname ~ '^u_(pkey|id_seq)' ORDER BY 1"))
+                .isEqualTo("u_id_seq, u_pkey");
+
+        admin.run("DROP TABLE u");
+        admin.run("BEGIN; FLASHBACK TABLE u TO BEFORE DROP; DELETE FROM u; DROP TABLE u; COMMIT");
+        assertThat(other.ask("FLASHBACK TABLE u TO BEFORE DROP; SELECT sum(v) FROM u"))
+                .isEqualTo("6");
+    }
+
+    @Test
+    void theRowsOfALiveTableReturnUnderItsPresentDefinition() {
+        admin.run(ShopSchema.ROLES + "; " + ShopSchema.CREATE);
+        List<String> before = description();
+        String asOf = " AS OF SYSTEM TIME " + admin.ask("SELECT txid_current()");
+        admin.run("TRUNCATE shop.customer RESTART IDENTITY CASCADE");
+        String truncated = " TO BEFORE TRUNCATE";
+        assertThat(admin.ask("FLASHBACK TABLE shop.orders" + truncated)).isEqualTo("ERROR 23503");
+        other.run("BEGIN; INSERT INTO shop.customer (name) VALUES ('late')");
+        admin.send("FLASHBACK TABLE shop.orders, shop.visit, shop.customer" + truncated);
+        assertThat(admin.isDone()).as("it waits for writers").isFalse();
+        other.run("COMMIT");
+        assertThat(admin.answer()).isEmpty();
+        assertThat(description()).isEqualTo(before);
+        assertThat(other.ask(ShopSchema.INSERT)).isEqualTo("t");
+
+        admin.run("UPDATE shop.orders SET amount = 0; REVOKE ALL ON shop.orders FROM clerk");
+        admin.run(
+                "ALTER TABLE shop.orders ADD extra int DEFAULT 7, DROP place, ADD CONSTRAINT low CHECK (amount < 9)");
+        assertThat(admin.ask("FLASHBACK TABLE shop.orders" + asOf)).isEqualTo("ERROR 23514");
+        admin.run(
+                "ALTER TABLE shop.orders DROP CONSTRAINT low; CREATE INDEX ON shop.orders (extra)");
+        assertThat(other.ask("SET ROLE clerk; FLASHBACK TABLE shop.orders" + asOf))
+                .isEqualTo("ERROR 42501");
+        admin.run(
+                "BEGIN ISOLATION LEVEL SERIALIZABLE; FLASHBACK TABLE shop.orders"
+                        + asOf
+                        + "; COMMIT");
+        assertThat(other.ask("TABLE shop.orders")).isEqualTo("ERROR 42501");
+        assertThat(
+                        admin.ask(
+                                "ADMIN CHECK TABLE shop.orders; SELECT sum(amount), sum(extra) FROM shop.orders"))
+                .isEqualTo("1830|420");
+
+        admin.run(
+                "FLASHBACK TABLE shop.orders"
+                        + asOf
+                        + " RENAME TO public.old; ADMIN CHECK TABLE old");
+        assertThat(admin.ask("SELECT count(place), sum(amount) FROM old")).isEqualTo("60|1830");
+        admin.run("DROP TABLE shop.visit_early");
+        assertThat(admin.ask("FLASHBACK TABLE shop.visit" + asOf)).isEqualTo("ERROR 55000");
+        admin.run(
+                "FLASHBACK TABLE shop.visit"
+                        + asOf
+                        + " RENAME TO tour; ADMIN CHECK TABLE shop.tour");
+        assertThat(admin.ask("SELECT count(*) FROM shop.tour")).isEqualTo("20");
+        assertThat(admin.ask("SELECT count(*) FROM shop.tour_rest")).isEqualTo("11");
+        assertThat(admin.ask("FLASHBACK TABLE old" + truncated)).isEqualTo("ERROR 55000");
+        assertThat(admin.ask("FLASHBACK TABLE old" + asOf)).isEqualTo("ERROR 42P01");
+        assertThat(admin.ask("BEGIN READ ONLY; FLASHBACK TABLE shop.orders" + asOf))
+                .isEqualTo("ERROR 25006");
+    }
+
+    @Test
+    void aTableIsCreatedFromThePastAndItsTimeMayBeAParameter() {
+        admin.run(
+                "CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 10), (2, 20)");
+        admin.run("CREATE SEQUENCE s; CREATE ROLE ann; GRANT CREATE ON SCHEMA public TO ann");
+        admin.run(
+                "CREATE FUNCTION v_of(k int) RETURNS int LANGUAGE plpgsql AS $$BEGIN RETURN (SELECT v FROM t WHERE id = k);END$$");
+        String then = admin.ask("SELECT txid_current()");
+        String asOf = " AS OF SYSTEM TIME " + then;
+        database.world.runFor(Duration.ofSeconds(3));
+        admin.run("UPDATE t SET v = 0");
+
+        String sum = "SELECT sum(v) FROM t AS OF SYSTEM TIME $1";
+        assertThat(other.ask(sum, 0, then)).isEqualTo("30");
+        assertThat(other.ask(sum, INT8, then)).isEqualTo("30");
+        assertThat(other.ask(sum, INTERVAL, "-2s")).isEqualTo("30");
+        assertThat(other.ask(sum, 0, null)).isEqualTo("ERROR 22004");
+        assertThat(other.ask(sum, 0, "soon")).isEqualTo("ERROR 22023");
+        other.ask("BEGIN AS OF SYSTEM TIME $1", 0, then);
+        assertThat(other.ask("SELECT sum(v) FROM t")).isEqualTo("30");
+        other.ask("COMMIT");
+        other.ask("CREATE TABLE a AS SELECT v FROM t AS OF SYSTEM TIME $1", 0, then);
+        other.ask("CREATE TABLE b AS SELECT v FROM t" + asOf + " WHERE id = $1", 0, "2");
+        assertThat(admin.ask("SELECT (SELECT sum(v) FROM a), v FROM b")).isEqualTo("30|20");
+        other.ask("FLASHBACK TABLE t AS OF SYSTEM TIME $1", 0, then);
+        assertThat(admin.ask("SELECT sum(v) FROM t")).isEqualTo("30");
+
+        admin.run("BEGIN; DROP TABLE t; CREATE TABLE t AS SELECT id, v_of(id) AS v FROM t" + asOf);
+        admin.run("INSERT INTO t VALUES (3, 1); COMMIT");
+        assertThat(other.ask("SELECT sum(v) FROM t")).isEqualTo("31");
+        assertThat(admin.ask("CREATE TABLE c AS SELECT nextval('s') FROM t" + asOf))
+                .isEqualTo("ERROR 25006");
+        assertThat(admin.ask("CREATE TABLE c AS SELECT * FROM t" + asOf + " FOR UPDATE"))
+                .isEqualTo("ERROR 25006");
+        assertThat(admin.ask("CREATE MATERIALIZED VIEW c AS SELECT * FROM t" + asOf))
+                .isEqualTo("ERROR 0A000");
+        assertThat(other.ask("SET ROLE ann; CREATE TABLE c AS SELECT * FROM t" + asOf))
+                .isEqualTo("ERROR 42501");
+    }
+
+    @Test
+    void theHistoryWindowIsASettingOfTheCluster() {
+        assertThat(other.ask("SHOW history_retention")).isEqualTo("1h");
+        assertThat(other.ask("SET history_retention = '2h'")).isEqualTo("ERROR 55P02");
+        assertThat(other.ask("ALTER SYSTEM SET history_retention = '1min'"))
+                .isEqualTo("ERROR 22023");
+        assertThat(other.ask("ALTER SYSTEM SET work_mem = '8MB'")).isEqualTo("ERROR 0A000");
+        assertThat(other.ask("BEGIN; ALTER SYSTEM RESET ALL")).isEqualTo("ERROR 25001");
+        assertThat(other.ask("ROLLBACK; CREATE ROLE ann; SET ROLE ann; ALTER SYSTEM RESET ALL"))
+                .isEqualTo("ERROR 42501");
+
+        admin.run("CREATE TABLE t AS SELECT 1 AS x; DROP TABLE t");
+        database.world.runFor(Duration.ofSeconds(6));
+        assertThat(admin.ask("FLASHBACK TABLE t TO BEFORE DROP; TABLE t")).isEqualTo("1");
+        admin.run("DROP TABLE t; ALTER SYSTEM RESET history_retention");
+        assertThat(other.ask("SELECT current_setting('history_retention')")).isEqualTo("10min");
+        database.world.runFor(Duration.ofSeconds(6));
+        assertThat(admin.ask("FLASHBACK TABLE t TO BEFORE DROP"))
+                .isIn("ERROR 42P01", "ERROR 72000");
+    }
+
+    @Test
+    void theCollectorAndAFlashbackCannotBothHaveTheStorage() {
+        admin.run("CREATE TABLE t AS SELECT 1 AS x; DROP TABLE t");
+        assertThat(deadAt(now())).as("seen for the first time").isEmpty();
+        Timestamp afterFirstLook = now();
+        admin.run("FLASHBACK TABLE t TO BEFORE DROP; DROP TABLE t");
+        assertThat(deadAt(afterFirstLook)).as("it had a name after that").isEmpty();
+
+        admin.run("BEGIN; FLASHBACK TABLE t TO BEFORE DROP");
+        assertThat(deadAt(now())).hasSize(1);
+        assertThat(admin.ask("COMMIT")).isEqualTo("ERROR 72000");
+        assertThat(other.ask("TABLE t")).isEqualTo("ERROR 42P01");
+    }
+
+    /// What a collector would delete that had chosen this safe point.
+    private List<KeyRange> deadAt(Timestamp safePoint) {
+        NodeId node = database.others(database.host()).getFirst();
+        return database.world.call(
+                database.cluster.node(node).env(),
+                () -> database.engines.graveyardOf(node).deadSince(safePoint));
+    }
+
+    private Timestamp now() {
+        return new Timestamp(Long.parseLong(other.ask("SELECT txid_current()")));
+    }
+
+    private List<String> description() {
+        List<String> answers = ShopSchema.DESCRIPTION.stream().map(other::ask).toList();
+        assertThat(answers).noneMatch(answer -> answer.startsWith("ERROR"));
+        return answers;
+    }
+}
