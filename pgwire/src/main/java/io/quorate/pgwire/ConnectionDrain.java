@@ -58,6 +58,13 @@ final class ConnectionDrain {
         return leftNanos;
     }
 
+    /// A replication stream never ends by itself, and its consumer resumes on another node.
+    void duringStream() {
+        if (phase.get() != Phase.SERVING) {
+            throw ended();
+        }
+    }
+
     void completed(boolean isEmptyQuery) {
         hasRunEmptyQuery |= isEmptyQuery;
         hasRunStatement |= !isEmptyQuery;

@@ -15,6 +15,7 @@ import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
+import io.quorate.sql.internal.replication.ReplicationSession;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -166,6 +167,17 @@ final class Conversation {
         try {
             portals.close("");
             unnamed = null;
+            ReplicationSession.Reply replicated =
+                    session instanceof ReplicationSession replication
+                            ? replication.runCommand(sql)
+                            : null;
+            if (replicated != null) {
+                new ReplicationFlow(io, reply, drain).answer(replicated);
+                session.sync();
+                complete(new Outcome.Complete(replicated.tag()));
+                ready();
+                return;
+            }
             List<ScriptStatement> script = session.parseScript(sql);
 
             Outcome last = new Outcome.Empty();
@@ -409,6 +421,7 @@ final class Conversation {
         }
         if (shuttingDown.getAsBoolean()
                 && (error.code() == ErrorCode.QUERY_CANCELED
+                        || error.code() == ErrorCode.CONNECTION_FAILURE
                         || error.code() == ErrorCode.ADMIN_SHUTDOWN)) {
             // Clients retry after 57P01, but not after a cancel.
             throw terminated();

@@ -15,6 +15,7 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.internal.DrainWire;
+import io.quorate.sql.internal.replication.ReplicationSession;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -236,6 +237,10 @@ final class PgConnection implements Client {
                 return null;
             }
             settings.putAll(StartupOptions.parse(startup.parameters().get("options")));
+            if (ReplicationSession.LOGICAL.equals(
+                    startup.parameters().get(ReplicationSession.SETTING))) {
+                settings.put(ReplicationSession.SETTING, ReplicationSession.LOGICAL);
+            }
             return engine.open(user, database.isEmpty() ? user : database, settings, this);
         } catch (QuorateException refused) {
             reply.error("FATAL", refused);
@@ -248,7 +253,7 @@ final class PgConnection implements Client {
         session.takeNotices().forEach(reply::notice);
         if (!startup.parameters()
                 .getOrDefault("replication", "off")
-                .matches("(?i)off|false|no|0")) {
+                .matches("database|(?i)off|false|no|0")) {
             reply.notice(
                     new Notice("WARNING", "0A000", "\"replication\" has no effect", null, null));
         }

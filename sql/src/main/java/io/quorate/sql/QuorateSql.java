@@ -45,7 +45,11 @@ import io.quorate.sql.exec.RowClosures;
 import io.quorate.sql.exec.distributed.ClusterStages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
+import io.quorate.sql.feed.log.ChangeLog;
+import io.quorate.sql.feed.slot.SlotKeeper;
+import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.monitor.StatementMonitor;
@@ -198,6 +202,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         Functions functions = Functions.builtin();
         StatementMonitor monitor = new StatementMonitor(env, meta::nodes);
         events = new ClusterEvents(env, meta::nodes);
+        SlotStore replicationSlots = new SlotStore(transactions);
         SystemCatalog system =
                 new SystemCatalog(
                         env.metrics(),
@@ -206,7 +211,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                                 StatementsView.of(monitor),
                                 TableRegionsView.of(regions),
                                 TableSizesView.of(env, regions),
-                                EventsView.of(events)));
+                                EventsView.of(events)),
+                        replicationSlots::all);
         ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
         schemas =
                 new SchemaManager(
@@ -264,6 +270,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         clusterSessions,
                         locks,
                         new NotificationHub(env, transactions, oracle, meta::nodes),
+                        new ChangeLog(env, transactions, oracle),
+                        replicationSlots,
                         monitor,
                         regions,
                         new SessionClock(env.clock()).nowMicros());
@@ -346,16 +354,16 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
 
     /// Knows which rows belong to no table any more. Once per engine.
     public Graveyard graveyard() {
+        Graveyard rows =
+                services.notifications()
+                        .withExpired(
+                                new DeadStorages(
+                                        schemas,
+                                        new TemporaryRows(
+                                                env, meta::currentNodes, this::temporaryRows)));
         return new HistoryRetention(
                 backups.guard(
-                        services.notifications()
-                                .withExpired(
-                                        new DeadStorages(
-                                                schemas,
-                                                new TemporaryRows(
-                                                        env,
-                                                        meta::currentNodes,
-                                                        this::temporaryRows)))),
+                        new SlotKeeper(rows, schemas, services.slots(), services.changeLog())),
                 schemas);
     }
 
@@ -444,6 +452,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         backups.requireOpen(schemas.catalog());
         DatabaseDescriptor target = DatabaseAccess.find(schemas, database);
         logins.admit(role, target, services.sessions());
+        if (ReplicationSession.LOGICAL.equals(settings.get(ReplicationSession.SETTING))
+                && !Principal.of(schemas.catalog().schema(Catalog.SHARED), role.oid())
+                        .has(RoleDescriptor.Attribute.REPLICATION)) {
+            throw Principal.refusal("must be superuser or replication role to start walsender");
+        }
         DatabaseAccess.requireRoom(target, schemas.catalog(), user, services.sessions());
         upgradeCatalog();
         return newSession(role, target.oid(), settings, client);

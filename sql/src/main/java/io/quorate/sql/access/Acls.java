@@ -2,6 +2,7 @@ package io.quorate.sql.access;
 
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.RightsDescriptor;
@@ -38,6 +39,10 @@ public final class Acls {
         TextSearchDescriptor configuration = schema.searchConfiguration(object);
         if (configuration != null) {
             return configuration.owner();
+        }
+        Publication publication = schema.replication().publication(object);
+        if (publication != null) {
+            return publication.owner();
         }
         SequenceDescriptor sequence = schema.sequence(object);
         return sequence != null && sequence.ownerTable() != 0

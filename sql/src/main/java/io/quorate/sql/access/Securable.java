@@ -4,6 +4,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -73,10 +74,17 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                 configuration.name());
     }
 
+    /// It has no privileges. Otherwise it follows the rules of a schema.
+    public static Securable of(Publication publication) {
+        return new Securable(
+                Kind.SCHEMA, publication.oid(), Publication.NOUN, "", publication.name());
+    }
+
     /// [#all], and the objects that have only an owner.
     public static List<Securable> owned(Schema schema) {
         List<Securable> owned = all(schema);
         schema.database().searchConfigurations().forEach(each -> owned.add(of(each, schema)));
+        schema.replication().publications().forEach(each -> owned.add(of(each)));
         return owned;
     }
 

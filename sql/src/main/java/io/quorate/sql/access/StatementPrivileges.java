@@ -255,6 +255,7 @@ public final class StatementPrivileges {
                 || action instanceof AlterAction.SetSchema
                 || action instanceof AlterAction.OwnerTo
                 || action instanceof AlterAction.SetRowSecurity
+                || action instanceof AlterAction.SetReplicaIdentity
                 || action instanceof AlterAction.Inherit
                 || action instanceof AlterAction.NoInherit);
     }
@@ -291,6 +292,13 @@ public final class StatementPrivileges {
             case ObjectStatement.RenameEnumValue rename ->
                     requireOwner(ObjectKind.TYPE, rename.type());
             case ObjectStatement.AlterDomain alter -> requireOwner(ObjectKind.DOMAIN, alter.name());
+            case ObjectStatement.CreatePublication _, ObjectStatement.AlterPublication _ -> {
+                // They check as they go, as the other statements on a publication do.
+            }
+            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.PUBLICATION -> {}
+            case ObjectStatement.Drop drop when drop.kind() == ObjectKind.PUBLICATION -> {}
+            case ObjectStatement.CommentOn comment
+                    when comment.kind() == ObjectKind.PUBLICATION -> {}
             case ObjectStatement.AlterObject alter ->
                     requireOwner(alter.kind(), alter.name())
                             .forEach(object -> alter(object, alter.action()));

@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
+import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.TextSearchDescriptor;
@@ -176,6 +177,10 @@ final class Restores {
             if (env.clusterVersion() < ClusterSettings.CLUSTER_VERSION
                     && !restored.settings().isEmpty()) {
                 throw ClusterSettings.clusterTooOld();
+            }
+            if (restored.databases().stream()
+                    .anyMatch(each -> !each.replication().equals(Replication.NONE))) {
+                Replication.requireClusterVersion(env.clusterVersion());
             }
             TypeVersions.check(restored, env.clusterVersion());
             return restored.tables().stream()

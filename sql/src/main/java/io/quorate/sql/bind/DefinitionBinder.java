@@ -136,6 +136,15 @@ public final class DefinitionBinder {
                 condition, (binding, tree) -> new TableExpressions(binding).check(tree, table));
     }
 
+    /// The row filter of a publication. It is stored and bound as a CHECK condition is.
+    public String rowFilter(Expression condition, TableDescriptor table) {
+        // For the messages of this place.
+        Binding binding = binding(null);
+        new ExpressionBinder(binding, new TableExpressions(binding).scopeOf(table), Place.CHECK)
+                .bindCondition(condition, "PUBLICATION WHERE");
+        return check(condition, table);
+    }
+
     /// An index expression, an index predicate or a partition key.
     public String key(Expression expression, boolean isPredicate, TableDescriptor table) {
         return new DefinitionBinder(functions, context)

@@ -38,6 +38,9 @@ public record CommentTarget(long classOid, long objectOid, int subId)
     /// `pg_ts_config`.
     public static final long SEARCH_CONFIGURATION = 3602;
 
+    /// `pg_publication`.
+    public static final long PUBLICATION = 6104;
+
     /// `pg_database`.
     public static final long DATABASE = 1262;
 
@@ -56,7 +59,7 @@ public record CommentTarget(long classOid, long objectOid, int subId)
 
     /// Whether the object is part of its database's descriptor. The statement that drops it removes the comment.
     public boolean isInDatabaseDescriptor() {
-        return classOid == EXTENSION || classOid == SEARCH_CONFIGURATION;
+        return classOid == EXTENSION || classOid == SEARCH_CONFIGURATION || classOid == PUBLICATION;
     }
 
     /// Whether the object belongs to the cluster, not to a database.

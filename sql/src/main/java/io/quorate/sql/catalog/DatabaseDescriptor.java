@@ -24,7 +24,8 @@ public record DatabaseDescriptor(
         Map<String, String> settings,
         List<Extension> extensions,
         boolean hasInitialPublic,
-        List<TextSearchDescriptor> searchConfigurations) {
+        List<TextSearchDescriptor> searchConfigurations,
+        Replication replication) {
     /// The database that a cluster begins with, named `quorate` unless it was renamed.
     public static final long FIRST_OID = 5;
 
@@ -64,7 +65,8 @@ public record DatabaseDescriptor(
                 Map.of(),
                 List.of(PLPGSQL),
                 true,
-                List.of());
+                List.of(),
+                Replication.NONE);
     }
 
     public @Nullable Extension extension(String wanted) {
@@ -107,6 +109,10 @@ public record DatabaseDescriptor(
                 .build();
     }
 
+    public DatabaseDescriptor with(Replication changed) {
+        return RecordCopy.of(this).set(DatabaseDescriptor::replication).to(changed).build();
+    }
+
     public DatabaseDescriptor withName(String newName) {
         return RecordCopy.of(this).set(DatabaseDescriptor::name).to(newName).build();
     }
@@ -121,7 +127,8 @@ public record DatabaseDescriptor(
                 settings,
                 extensions,
                 hasInitialPublic,
-                searchConfigurations);
+                searchConfigurations,
+                replication);
     }
 
     public DatabaseDescriptor withSettings(Map<String, String> newSettings) {
@@ -147,6 +154,7 @@ public record DatabaseDescriptor(
                 Map.of(),
                 extensions,
                 hasInitialPublic,
-                searchConfigurations);
+                searchConfigurations,
+                replication.with(Replication.Capture.OFF));
     }
 }

@@ -226,6 +226,12 @@ public final class Schema {
         return database;
     }
 
+    /// Its publications and replica identities; none if the database has been dropped.
+    public Replication replication() {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        return database == null ? Replication.NONE : database.replication();
+    }
+
     /// A user's text search configuration.
     public @Nullable TextSearchDescriptor searchConfiguration(long oid) {
         DatabaseDescriptor database = catalog.database(databaseOid);

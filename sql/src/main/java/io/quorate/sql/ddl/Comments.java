@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.policy.PolicyChanges;
+import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
@@ -84,6 +85,11 @@ final class Comments {
                     new CommentTarget(
                             CommentTarget.SEARCH_CONFIGURATION,
                             new ConfigurationChanges(session).require(name).oid(),
+                            0);
+            case PUBLICATION ->
+                    new CommentTarget(
+                            CommentTarget.PUBLICATION,
+                            new PublicationChanges(session).owned(name.last()).oid(),
                             0);
             case DATABASE ->
                     new CommentTarget(

@@ -23,6 +23,7 @@ import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
+import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -649,7 +650,11 @@ public final class DdlExecutor {
     }
 
     public void drop(ObjectStatement.Drop statement, DdlSession session) {
-        new Drops(statement, partitions, session).run();
+        if (statement.kind() == ObjectKind.PUBLICATION) {
+            new PublicationChanges(session).drop(statement);
+        } else {
+            new Drops(statement, partitions, session).run();
+        }
     }
 
     public void truncate(ObjectStatement.Truncate statement, DdlSession session) {
@@ -685,6 +690,12 @@ public final class DdlExecutor {
                 }
             }
         }
+        session.captured()
+                .truncated(
+                        targets.values(),
+                        changes.known(),
+                        statement.cascade(),
+                        statement.restartIdentity());
         targets.values().forEach(target -> session.fireTruncate(target, false));
     }
 

@@ -15,6 +15,8 @@ import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
+import io.quorate.sql.ddl.publication.PublicationChanges;
+import io.quorate.sql.ddl.publication.PublicationUpkeep;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -113,6 +115,7 @@ public final class DdlStatements {
                 };
         adopt.run();
         StandardBodies.requireIntact(before, session);
+        PublicationUpkeep.after(statement, before, session);
         return tag;
     }
 
@@ -167,6 +170,18 @@ public final class DdlStatements {
             case ObjectStatement.Drop drop when drop.kind() == ObjectKind.POLICY -> {
                 new PolicyChanges(session).drop(drop);
                 yield "DROP POLICY";
+            }
+            case ObjectStatement.CreatePublication create -> {
+                new PublicationChanges(session).create(create);
+                yield "CREATE PUBLICATION";
+            }
+            case ObjectStatement.AlterPublication alter -> {
+                new PublicationChanges(session).alter(alter);
+                yield "ALTER PUBLICATION";
+            }
+            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.PUBLICATION -> {
+                new PublicationChanges(session).alter(alter);
+                yield "ALTER PUBLICATION";
             }
             case ObjectStatement.Drop drop -> {
                 ddl.drop(drop, session);
@@ -305,7 +320,11 @@ public final class DdlStatements {
                 return "ALTER DATABASE";
             }
         }
-        return ddl.run(statement, session);
+        Schema before = session.changes().known();
+        String tag = ddl.run(statement, session);
+        // DROP OWNED drops tables.
+        PublicationUpkeep.after(statement, before, session);
+        return tag;
     }
 
     /// The statements inside run as the schema's owner, and see the new schema first.

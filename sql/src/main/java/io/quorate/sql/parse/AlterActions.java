@@ -147,6 +147,7 @@ final class AlterActions {
                 yield new AlterAction.ValidateConstraint(tokens.name(), position);
             }
             case "set" -> set(position);
+            case "replica" -> new PublicationStatements(grammar).replicaIdentity(position);
             case "reset" -> {
                 tokens.next();
                 yield new AlterAction.ResetStorage(grammar.options.parameters(), position);
@@ -340,8 +341,8 @@ final class AlterActions {
     private AlterAction unsupported(int position) {
         String words =
                 tokens.expectAny(
-                        "enable", "disable", "force", "no", "cluster", "replica", "of", "not",
-                        "options", "depends");
+                        "enable", "disable", "force", "no", "cluster", "of", "not", "options",
+                        "depends");
         int depth = 0;
         StringBuilder action = new StringBuilder(words);
         while (!tokens.at(TokenKind.END) && !(depth == 0 && tokens.atAny(";", ","))) {

@@ -57,6 +57,7 @@ final class AlterStatements {
             case "trigger" -> grammar.triggers.alter(position);
             case "policy" -> grammar.policies.alter(position);
             case "text" -> new TextSearchStatements(grammar).alter(position);
+            case "publication" -> new PublicationStatements(grammar).alter(position);
             case "node" -> node(position);
             case "system" -> system(position);
             default -> otherObject(position);
@@ -112,7 +113,6 @@ final class AlterStatements {
                 "large",
                 "operator",
                 "procedural",
-                "publication",
                 "rule",
                 "server",
                 "statistics",

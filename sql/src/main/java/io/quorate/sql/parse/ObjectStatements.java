@@ -35,7 +35,6 @@ final class ObjectStatements {
                     "language",
                     "operator",
                     "procedural",
-                    "publication",
                     "rule",
                     "server",
                     "statistics",
@@ -64,6 +63,9 @@ final class ObjectStatements {
         }
         if (tokens.at("policy")) {
             return grammar.policies.create(position);
+        }
+        if (tokens.at("publication")) {
+            return new PublicationStatements(grammar).create(position);
         }
         if (tokens.at("text")) {
             return new TextSearchStatements(grammar).create(position);

@@ -114,6 +114,9 @@ final class DelegateRun {
         transactions.delegateTo(this::begin);
         transactions.clock().follow(request.transactionMicros(), request.statementMicros());
         transactions.skipHiddenRowsTo(request.hiddenRows());
+        transactions
+                .captured()
+                .setLeaf(request.scope() instanceof InLeaf ? GatewayOnly::error : null);
         sequences.setMayDraw(!(request.scope() instanceof InLeaf scope && scope.hasSiblings()));
         transactions
                 .deferred()
@@ -255,12 +258,14 @@ final class DelegateRun {
         ByteSlice checks =
                 leaf == null ? ByteSlice.EMPTY : transactions.deferred().encodeSince(earlierChecks);
         requireCovered(call, parts.session().nestedTables().end(), checks);
-        rowBytesLeft -= rows.length() + checks.length();
+        ByteSlice changes = leaf == null ? ByteSlice.EMPTY : transactions.captured().takeEncoded();
+        rowBytesLeft -= rows.length() + checks.length() + changes.length();
         return new Result(
                 affectedRows,
                 rows.count(),
                 rows.bytes(),
                 checks,
+                changes,
                 explain == null
                         ? null
                         : PlanReport.of(

@@ -13,6 +13,8 @@ import io.quorate.sql.session.prepared.CachedPlans;
 import io.quorate.sql.session.prepared.NamedStatements;
 import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.replication.SessionSlots;
+import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.routine.SessionTriggers;
 import io.quorate.sql.session.runner.CatalogCalls;
@@ -49,6 +51,7 @@ final class SessionParts implements AutoCloseable {
     private final SessionFunctions functions;
     private final StatementRunner runner;
     private final SessionBodies bodies;
+    private final SessionSlots slots;
 
     /// @param hasDefaults whether the settings of the role and the database apply
     /// @param names gives those behind the `reg…` types, for a schema and a search path
@@ -104,13 +107,15 @@ final class SessionParts implements AutoCloseable {
                                 session,
                                 memory));
         SessionRoutines routines = new SessionRoutines(session);
+        slots = new SessionSlots(services, session);
         functions =
                 new SessionFunctions(
                         services.env(),
                         session,
                         new SessionSequences(services.sequences(), session),
                         new SessionSignals(services.env(), services.sessions(), session),
-                        new CatalogCalls(services, session),
+                        new CatalogCalls(
+                                services, session, new SlotFunctions(services.changeLog(), slots)),
                         services.locks(),
                         systemViews(services, session, named, cursors),
                         this::bodies,
@@ -142,6 +147,7 @@ final class SessionParts implements AutoCloseable {
                         processId,
                         client,
                         memory.state().open("a notification")),
+                services.changeLog(),
                 services.locks()
                         .open(
                                 processId,
@@ -221,6 +227,10 @@ final class SessionParts implements AutoCloseable {
         return bodies;
     }
 
+    SessionSlots slots() {
+        return slots;
+    }
+
     StatementRunner runner() {
         return runner;
     }
@@ -229,6 +239,7 @@ final class SessionParts implements AutoCloseable {
     public void close() {
         try {
             transactions.rollback();
+            slots.close();
         } finally {
             release();
             workspaces.closeAll();

@@ -16,6 +16,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
+import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.sql.monitor.StatementKey;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.monitor.StatementRun;
@@ -38,6 +39,7 @@ import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.replication.ReplicationCommands;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.StatementSettings;
@@ -47,6 +49,7 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.session.utility.StatementDispatcher;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -54,7 +57,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session on this node: the calls of the protocol, each handed to the part that does the work.
-public final class SqlSession implements PipelinedSession {
+public final class SqlSession implements PipelinedSession, ReplicationSession {
     private final Clock clock;
     private final RoundTrips roundTrips = new RoundTrips();
     private final StatementMonitor monitor;
@@ -73,6 +76,9 @@ public final class SqlSession implements PipelinedSession {
     private final StatementRunner runner;
     private final StatementDispatcher dispatcher;
 
+    /// Null unless the client has asked for logical replication.
+    private final @Nullable ReplicationCommands replication;
+
     /// @param alone whether the text is all that was sent
     private record Parsed(String text, Statement statement, boolean alone)
             implements ScriptStatement {}
@@ -86,9 +92,11 @@ public final class SqlSession implements PipelinedSession {
         this.onClose = onClose;
         clock = services.env().clock();
         monitor = services.monitor();
+        Map<String, String> settings = new LinkedHashMap<>(startSettings);
+        boolean replicates = settings.remove(SETTING, LOGICAL);
         parts =
                 new SessionParts(
-                        services, login, true, startSettings, services.catalogFunctions()::names);
+                        services, login, true, settings, services.catalogFunctions()::names);
         memory = parts.memory();
         session = parts.session();
         transactions = session.transactions();
@@ -122,6 +130,7 @@ public final class SqlSession implements PipelinedSession {
                         cursors,
                         memory);
         parts.bodies().serve(dispatcher);
+        replication = replicates ? new ReplicationCommands(services, session, parts.slots()) : null;
     }
 
     @Override
@@ -166,6 +175,15 @@ public final class SqlSession implements PipelinedSession {
     @Override
     public void abandon() {
         parts.cancels().cancel(true);
+    }
+
+    @Override
+    public @Nullable Reply runCommand(String text) {
+        if (replication == null || !ReplicationCommands.isCommand(text)) {
+            return null;
+        }
+        activity.receives(text);
+        return replication.run(text);
     }
 
     // Preparing.

@@ -24,6 +24,7 @@ import io.quorate.sql.system.pgcatalog.PartitionFamily;
 import io.quorate.sql.system.pgcatalog.RoutineText;
 import io.quorate.sql.system.pgcatalog.TextSearchFamily;
 import io.quorate.sql.system.pgcatalog.TriggerFamily;
+import io.quorate.sql.system.replication.PublicationCatalogs;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlArray;
@@ -90,7 +91,12 @@ record Answers(CatalogNames names, Definitions definitions) {
                     names.routines()
                             .arguments(
                                     oid(arguments), function.equals("pg_get_function_arguments"));
-            case "pg_relation_is_publishable" -> names.schema().table(oid(arguments)) != null;
+            case "pg_relation_is_publishable" ->
+                    PublicationCatalogs.isPublishable(names.schema(), oid(arguments));
+            case "pg_get_publication_tables" ->
+                    PublicationCatalogs.targets(names.schema(), text(arguments, 0));
+            case "pg_get_replica_identity_index" ->
+                    PublicationCatalogs.identityIndex(names.schema(), oid(arguments));
             case "pg_get_partition_constraintdef" ->
                     PartitionFamily.constraint(definitions, oid(arguments));
             case "pg_get_ruledef", "pg_get_ruledef_ext" ->

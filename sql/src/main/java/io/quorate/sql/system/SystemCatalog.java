@@ -4,6 +4,7 @@ import io.quorate.common.metrics.Metrics;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.feed.slot.Slot;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.session.service.CatalogFunctions;
 import io.quorate.sql.system.informationschema.InformationColumns;
@@ -31,6 +32,8 @@ import io.quorate.sql.system.pgcatalog.TextSearchFamily;
 import io.quorate.sql.system.pgcatalog.TimeZoneFamily;
 import io.quorate.sql.system.pgcatalog.TriggerFamily;
 import io.quorate.sql.system.pgcatalog.TypeFamily;
+import io.quorate.sql.system.replication.PublicationCatalogs;
+import io.quorate.sql.system.replication.SlotViews;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.TypeTable;
@@ -42,6 +45,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The system's own relations and the functions over them.
@@ -57,11 +61,15 @@ public final class SystemCatalog {
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
     public SystemCatalog(Metrics metrics, Functions functions) {
-        this(metrics, functions, List.of());
+        this(metrics, functions, List.of(), List::of);
     }
 
     /// @param more views that read the running node, and bring their own columns
-    public SystemCatalog(Metrics metrics, Functions functions, List<SystemView> more) {
+    public SystemCatalog(
+            Metrics metrics,
+            Functions functions,
+            List<SystemView> more,
+            Supplier<List<Slot>> slots) {
         binder = new Binder(functions);
         routines = new RoutineNames(functions);
         add(MetricsView.of(metrics));
@@ -102,6 +110,8 @@ public final class SystemCatalog {
         TriggerFamily.register(
                 contents, (schema, path) -> definitions(schema, path, SessionFormat.DEFAULT));
         PolicyFamily.register(contents);
+        PublicationCatalogs.register(contents);
+        new SlotViews(slots).register(contents);
         DependFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);

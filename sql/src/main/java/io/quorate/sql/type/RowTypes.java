@@ -85,7 +85,35 @@ public final class RowTypes {
                             List.of(
                                     new Field("word", SqlType.TEXT),
                                     new Field("ndoc", SqlType.INT4),
-                                    new Field("nentry", SqlType.INT4))));
+                                    new Field("nentry", SqlType.INT4))),
+                    new Anonymous(
+                            "slot_position",
+                            List.of(
+                                    new Field("slot_name", SqlType.NAME),
+                                    new Field("lsn", SqlType.PG_LSN))),
+                    new Anonymous(
+                            "slot_end",
+                            List.of(
+                                    new Field("slot_name", SqlType.NAME),
+                                    new Field("end_lsn", SqlType.PG_LSN))),
+                    new Anonymous(
+                            "text_change",
+                            List.of(
+                                    new Field("lsn", SqlType.PG_LSN),
+                                    new Field("xid", SqlType.XID),
+                                    new Field("data", SqlType.TEXT))),
+                    new Anonymous(
+                            "binary_change",
+                            List.of(
+                                    new Field("lsn", SqlType.PG_LSN),
+                                    new Field("xid", SqlType.XID),
+                                    new Field("data", SqlType.BYTEA))),
+                    new Anonymous(
+                            "published_table",
+                            List.of(
+                                    new Field("relid", SqlType.OID),
+                                    new Field("attrs", SqlType.INT2VECTOR),
+                                    new Field("qual", SqlType.PG_NODE_TREE))));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(

@@ -57,7 +57,7 @@ public final class PostgresServer implements AutoCloseable {
                 "--lc-ctype=C.UTF-8",
                 "-N");
         String options =
-                "-c listen_addresses='' -c fsync=off -c timezone=UTC -c jit=off -c statement_timeout="
+                "-c listen_addresses='' -c fsync=off -c timezone=UTC -c jit=off -c wal_level=logical -c statement_timeout="
                         + TIMEOUT
                         + " -c unix_socket_directories="
                         + folder;

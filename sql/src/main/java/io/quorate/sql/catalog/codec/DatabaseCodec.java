@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
+import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,9 +48,13 @@ public final class DatabaseCodec {
                     to.putVarLong(extension.namespace());
                 });
         out.putBoolean(database.hasInitialPublic());
-        if (!database.searchConfigurations().isEmpty()) {
+        boolean replicates = !database.replication().equals(Replication.NONE);
+        if (replicates || !database.searchConfigurations().isEmpty()) {
             DescriptorCodec.writeList(
                     database.searchConfigurations(), out, DatabaseCodec::writeConfiguration);
+        }
+        if (replicates) {
+            ReplicationCodec.write(database.replication(), out);
         }
         return out.toSlice();
     }
@@ -79,7 +84,8 @@ public final class DatabaseCodec {
                 in.getBoolean(),
                 in.remaining() == 0
                         ? List.of()
-                        : DescriptorCodec.readList(in, DatabaseCodec::readConfiguration));
+                        : DescriptorCodec.readList(in, DatabaseCodec::readConfiguration),
+                in.remaining() == 0 ? Replication.NONE : ReplicationCodec.read(in));
     }
 
     private static void writeConfiguration(TextSearchDescriptor configuration, ByteWriter out) {

@@ -16,6 +16,8 @@ import io.quorate.sql.exclusion.Conflict;
 import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.feed.log.CapturedChanges;
+import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
@@ -41,6 +43,7 @@ public final class Backfill {
     private final SessionFormat format;
     private final List<String> searchPath;
     private final Workspace workspace;
+    private final CapturedChanges captured;
 
     /// Reads with the session's transaction, which sees the rows of its own writing, too.
     public Backfill(DdlSession session) {
@@ -49,6 +52,7 @@ public final class Backfill {
         format = session.format();
         searchPath = session.searchPath();
         workspace = session.workspace();
+        captured = session.captured();
     }
 
     /// Whether a table that nobody else writes to has a row. Cheaper than planning a query over it.
@@ -139,11 +143,15 @@ public final class Backfill {
             Supplier<@Nullable Object @Nullable []> source,
             Consumer<@Nullable Object[]> hiddenColumns) {
         TableLoad load = newLoad(new TableRows(table), table.secondary());
+        TableCapture capture = captured.of(table, schema, format::names);
         long count = 0;
         for (@Nullable Object[] next = source.get(); next != null; next = source.get()) {
             @Nullable Object[] row = Arrays.copyOf(next, table.columns().size());
             hiddenColumns.accept(row);
             load.add(load.newKey(row), row, TableLoad.NO_LINE);
+            if (capture != null) {
+                capture.inserted(row);
+            }
             load.endRow();
             count++;
         }

@@ -36,6 +36,7 @@ final class TemplateCopy {
         objects.tables().values().forEach(this::refuseStoredIds);
         List<Record> roots = new ArrayList<>(template.database().extensions());
         roots.add(objects);
+        roots.add(template.replication());
         roots.addAll(template.database().searchConfigurations());
         numbers = new Renumbering(roots, meta::allocateIds);
     }

@@ -54,6 +54,7 @@ public final class DatabaseRestore {
         SchemaObjects objects = withLiveRoles(past.catalog().objects(old.oid()));
         List<Record> roots = new ArrayList<>(old.extensions());
         roots.add(objects);
+        roots.add(old.replication());
         roots.addAll(old.searchConfigurations());
         Renumbering numbers = new Renumbering(roots, meta::allocateIds);
 

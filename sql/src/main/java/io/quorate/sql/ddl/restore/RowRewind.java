@@ -67,6 +67,16 @@ final class RowRewind {
         for (TableDescriptor table : tables.values()) {
             session.principal().requireOwner(Securable.of(table));
             session.refusePending(table, "FLASHBACK TABLE");
+            if (live.replication().isCapturing()
+                    && !live.replication().routesOf(table, live).isEmpty()) {
+                throw new QuorateException(
+                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "cannot replace the rows of table \""
+                                        + table.name()
+                                        + "\" while a replication slot follows it")
+                        .withHint(
+                                "Add RENAME TO for a copy, and take the rows from there with INSERT.");
+            }
         }
         List<Schema.Reference> references = referencesOf(tables.values(), live);
         // In one step, since a writer of one of these tables may need a lock on another.

@@ -9,6 +9,7 @@ import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.PolicyDescriptor;
+import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.RightsDescriptor.Kind;
@@ -40,6 +41,7 @@ public final class Ownership {
     /// The order of DROP OWNED: what may depend on others comes first.
     private static final List<String> DROP_ORDER =
             List.of(
+                    Publication.NOUN,
                     "view",
                     "materialized view",
                     "table",
@@ -125,6 +127,20 @@ public final class Ownership {
         TextSearchDescriptor configuration = schema.searchConfiguration(object);
         if (configuration != null) {
             changes.put(configuration.withOwner(to));
+            return;
+        }
+        Publication publication = schema.replication().publication(object);
+        if (publication != null) {
+            if ((publication.isForAllTables() || !publication.schemas().isEmpty())
+                    && !Principal.of(schema, to).isSuperuser()) {
+                throw Principal.refusal(
+                                "permission denied to change owner of publication \""
+                                        + publication.name()
+                                        + "\"")
+                        .withHint(
+                                "The owner of a FOR ALL TABLES or FOR TABLES IN SCHEMA publication must be a superuser.");
+            }
+            changes.put(schema.replication().with(publication.withOwner(to)));
             return;
         }
         for (SequenceDescriptor sequence : schema.sequencesOf(object)) {

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.PartitionIndex;
 import io.quorate.sql.catalog.PolicyDescriptor;
+import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// which names it takes and what it depends on.
 final class CatalogDiff {
     static final String TABLE = "table";
+    static final String DATABASE = "database";
 
     private static final String ROLE = "role";
 
@@ -102,7 +104,7 @@ final class CatalogDiff {
     }
 
     private Footprint compute() {
-        compare("database", before.databasesByOid(), after.databasesByOid(), this::database);
+        compare(DATABASE, before.databasesByOid(), after.databasesByOid(), this::database);
         for (Change<Long, SchemaObjects> changed : after.scopes().changesSince(before.scopes())) {
             scope = changed.key();
             parsed.clear();
@@ -204,7 +206,16 @@ final class CatalogDiff {
     private Traits database(long oid, DatabaseDescriptor database) {
         // A change of a configuration excludes all DDL in the database, which could start to use
         // it.
-        Traits traits = new Traits(database.searchConfigurations().toString());
+        // So does one of publications, whose tables that DDL could change, or fill without logging
+        // the rows.
+        Replication replication = database.replication();
+        Traits traits =
+                new Traits(
+                        List.of(
+                                database.searchConfigurations().toString(),
+                                replication.capture(),
+                                replication.publications()));
+        replication.publications().forEach(each -> depend(traits, each.owner()));
         traits.oids().add(oid);
         traits.names().add("database name " + database.name());
         database.extensions().forEach(each -> depend(traits, each.namespace()));

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.schema;
 
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -55,6 +56,11 @@ public final class CatalogOverlay {
                 working.databaseOfTable(table.oid(), Catalog.SHARED),
                 out -> out.put(table),
                 objects -> objects.with(table));
+    }
+
+    /// Replaces a database that exists.
+    void put(DatabaseDescriptor database) {
+        changeDatabases(out -> out.put(database), working.with(database));
     }
 
     public void put(RoleDescriptor role) {

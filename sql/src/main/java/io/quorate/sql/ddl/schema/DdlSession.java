@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public interface DdlSession {
     /// The schema changes of the session's transaction.
     SchemaTransaction changes();
+
+    /// Takes the changes of published tables.
+    CapturedChanges captured();
 
     /// Fires a table's TRUNCATE triggers.
     void fireTruncate(TableDescriptor table, boolean isBefore);

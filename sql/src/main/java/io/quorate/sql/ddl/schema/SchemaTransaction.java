@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -672,6 +673,13 @@ public final class SchemaTransaction {
                 new CommentTarget(CommentTarget.SEARCH_CONFIGURATION, configuration.oid(), 0),
                 null);
         put(known().database().without(configuration));
+    }
+
+    public void put(Replication replication) {
+        if (!replication.equals(known().replication())) {
+            Replication.requireClusterVersion(manager.env().clusterVersion());
+            put(known().database().with(replication));
+        }
     }
 
     public void put(DatabaseDescriptor database) {

@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.policy.PolicyChanges;
+import io.quorate.sql.ddl.publication.ReplicaIdentities;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -152,6 +153,7 @@ public final class TableChanges {
             case AlterAction.SetTriggers set ->
                     new TriggerChanges(session).setState(set, table, false);
             case AlterAction.SetRowSecurity set -> new PolicyChanges(session).set(set, table);
+            case AlterAction.SetReplicaIdentity set -> ReplicaIdentities.set(set, table, session);
             case AlterAction.SetLogged _ -> session.notice("01000", "every table is logged");
             case AlterAction.ColumnHint hint -> StorageHints.accept(hint, table, session);
             case AlterAction.OwnerTo change ->

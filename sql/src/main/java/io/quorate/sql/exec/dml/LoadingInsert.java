@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.dml;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -20,7 +21,9 @@ public final class LoadingInsert {
             for (@Nullable Object[] given = input.next(); given != null; given = input.next()) {
                 @Nullable Object[] row = writer.own(given);
                 writer.check(row);
-                load.add(load.newKey(row), row, line);
+                ByteSlice key = load.newKey(row);
+                load.add(key, row, line);
+                writer.captureInsert(key, row);
             }
         } finally {
             input.close();

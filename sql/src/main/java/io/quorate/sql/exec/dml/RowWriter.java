@@ -17,6 +17,7 @@ import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.exec.dml.TableWriter.Arbiter;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.NestedChanges;
+import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.row.TableRows;
@@ -48,6 +49,9 @@ final class RowWriter implements TableWriter {
     private final Frame frame;
     private final Transaction transaction;
 
+    /// Null unless the table is published.
+    private final @Nullable TableCapture capture;
+
     RowWriter(PlanNode.ChangedTable changed, Frame frame) {
         this(changed, changed.viewChecks(), frame);
     }
@@ -63,6 +67,7 @@ final class RowWriter implements TableWriter {
         this.pending = frame.run().checks();
         this.frame = frame;
         this.transaction = frame.context().transaction();
+        this.capture = frame.context().captureOf(table);
     }
 
     @Override
@@ -279,6 +284,45 @@ final class RowWriter implements TableWriter {
             }
         }
         pending.inserted(changed, key, row);
+        captureInsert(key, row);
+    }
+
+    void captureInsert(ByteSlice key, @Nullable Object[] row) {
+        if (capture != null) {
+            if (capture.hasFreedKeys()) {
+                capture.taking(uniqueKeys(key, row));
+            }
+            capture.inserted(row);
+        }
+    }
+
+    /// The keys by which a consumer's copy of the table could refuse the row.
+    private List<ByteSlice> uniqueKeys(ByteSlice key, @Nullable Object[] row) {
+        List<ByteSlice> keys = new ArrayList<>(List.of(key));
+        for (IndexDescriptor index : table.secondary()) {
+            if (index.unique() && index.isValid()) {
+                rows.entries(index, row, key).stream()
+                        .filter(IndexEntry::mustBeUnique)
+                        .forEach(entry -> keys.add(entry.key()));
+            }
+        }
+        return keys;
+    }
+
+    /// The unique keys that the first row has and the second has not, if the log needs them.
+    private List<ByteSlice> keysOnlyOf(
+            ByteSlice key, @Nullable Object[] row, ByteSlice otherKey, @Nullable Object[] other) {
+        if (capture == null
+                || !capture.ordersKeys()
+                || (key.equals(otherKey)
+                        && table.secondary().stream()
+                                .noneMatch(index ->
+                                        index.unique() && !rows.sharesValues(index, row, other)))) {
+            return List.of();
+        }
+        List<ByteSlice> keys = uniqueKeys(key, row);
+        keys.removeAll(uniqueKeys(otherKey, other));
+        return keys;
     }
 
     @Override
@@ -295,6 +339,9 @@ final class RowWriter implements TableWriter {
             removeEntries(index, oldEntries(index, row, key), key);
         }
         transaction.delete(key);
+        if (capture != null) {
+            capture.deleted(row);
+        }
     }
 
     @Override
@@ -305,6 +352,9 @@ final class RowWriter implements TableWriter {
             @Nullable Object[] newRow) {
         requireCurrent(oldKey, oldRow, "updated");
         computeOld(oldRow, newRow);
+        if (capture != null) {
+            capture.updating(oldKey, oldRow, keysOnlyOf(oldKey, oldRow, newKey, newRow));
+        }
         for (IndexDescriptor index : table.secondary()) {
             if (oldKey.equals(newKey) && rows.sharesValues(index, oldRow, newRow)) {
                 continue;
@@ -374,6 +424,12 @@ final class RowWriter implements TableWriter {
             }
         }
         pending.updated(frame.context().deferred(), changed, oldKey, newKey, oldRow, newRow);
+        if (capture != null) {
+            if (capture.hasFreedKeys()) {
+                capture.taking(keysOnlyOf(newKey, newRow, oldKey, oldRow));
+            }
+            capture.updated(oldKey, oldRow, keysOnlyOf(oldKey, oldRow, newKey, newRow), newRow);
+        }
     }
 
     /// Throws if a function has changed the row since the statement read it.

@@ -2,9 +2,12 @@ package io.quorate.sql.exec.runtime;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.coprocessor.PureContext;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.feed.log.CapturedChanges;
+import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.txn.api.Transaction;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param deferred takes the checks of deferred constraints; null where all is checked by the statement
 /// @param meter measures the run, if anyone asked for that
 /// @param stages has parts of the plan carried out by several nodes; null where all is done here
+/// @param captured takes the changes of published tables; null where there is no session
 public record ExecutionContext(
         Transaction transaction,
         @Nullable Object[] parameters,
@@ -30,7 +34,15 @@ public record ExecutionContext(
         @Nullable DeferredChecks deferred,
         @Nullable Meter meter,
         @Nullable Stages stages,
-        MemberLocks memberLocks) {
+        MemberLocks memberLocks,
+        @Nullable CapturedChanges captured) {
+    /// Logs a statement's changes of a table; null if no publication has it.
+    public @Nullable TableCapture captureOf(TableDescriptor table) {
+        return captured == null || system == null
+                ? null
+                : captured.of(table, system.schema(), () -> call.format().names());
+    }
+
     /// Of a part of a plan, where there is no session.
     ///
     /// @param transaction sees what the session's sees
@@ -47,7 +59,8 @@ public record ExecutionContext(
                 null,
                 null,
                 null,
-                MemberLocks.NONE);
+                MemberLocks.NONE,
+                null);
     }
 
     /// Of a run that is not measured, and all done here.
@@ -69,7 +82,8 @@ public record ExecutionContext(
                 deferred,
                 null,
                 null,
-                MemberLocks.NONE);
+                MemberLocks.NONE,
+                null);
     }
 
     public ExecutionContext withoutDeferral() {
@@ -83,7 +97,8 @@ public record ExecutionContext(
                 null,
                 meter,
                 stages,
-                memberLocks);
+                memberLocks,
+                captured);
     }
 
     ExecutionContext withTransaction(Transaction other) {
@@ -97,6 +112,7 @@ public record ExecutionContext(
                 deferred,
                 meter,
                 stages,
-                memberLocks);
+                memberLocks,
+                captured);
     }
 }

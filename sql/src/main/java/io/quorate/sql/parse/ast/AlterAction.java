@@ -150,7 +150,11 @@ public sealed interface AlterAction extends Node {
         }
     }
 
-    /// An action of PostgreSQL that is recognised by its words only: rules,
-    /// replica identity, clustering.
+    /// @param kind `default`, `full`, `nothing` or `index`
+    /// @param index null unless the kind is `index`
+    record SetReplicaIdentity(String kind, @Nullable Name index, int position)
+            implements AlterAction {}
+
+    /// An action of PostgreSQL that is recognised by its words only: rules, clustering.
     record Unsupported(String action, int position) implements AlterAction {}
 }

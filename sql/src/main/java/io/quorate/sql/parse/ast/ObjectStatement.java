@@ -228,6 +228,35 @@ public sealed interface ObjectStatement extends Statement {
             List<Name> roles, @Nullable Expression using, @Nullable Expression check, int position)
             implements Node {}
 
+    record CreatePublication(
+            Name name,
+            boolean isForAllTables,
+            PublishedObjects objects,
+            List<Option> options,
+            int position)
+            implements ObjectStatement {}
+
+    /// ADD, SET or DROP of tables and schemas, or SET of options.
+    ///
+    /// @param verb `add`, `set` or `drop`
+    /// @param options empty unless `objects` is
+    record AlterPublication(
+            Name name, String verb, PublishedObjects objects, List<Option> options, int position)
+            implements ObjectStatement {}
+
+    /// @param hasCurrentSchema whether CURRENT_SCHEMA is among the schemas
+    record PublishedObjects(
+            List<PublishedTable> tables, List<Name> schemas, boolean hasCurrentSchema, int position)
+            implements Node {}
+
+    /// @param columns empty for all
+    record PublishedTable(
+            TableExpression.TableReference table,
+            List<Name> columns,
+            @Nullable Expression where,
+            int position)
+            implements Node {}
+
     /// DROP of everything that is named by a name alone, or, for a trigger, rule or policy, by a
     /// name and its table, which then comes first in the qualified name.
     record Drop(

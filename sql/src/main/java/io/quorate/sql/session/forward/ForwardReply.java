@@ -40,11 +40,13 @@ public record ForwardReply(
 
     /// @param rows as [RowBytes] writes them
     /// @param checks that a leaf has deferred
+    /// @param changes that a leaf has made to published tables
     public record Result(
             long affectedRows,
             int rowCount,
             ByteSlice rows,
             ByteSlice checks,
+            ByteSlice changes,
             @Nullable PlanReport report) {}
 
     /// Why there are no further results. Numbered by position on the wire.

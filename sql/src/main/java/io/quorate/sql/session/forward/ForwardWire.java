@@ -161,6 +161,7 @@ public final class ForwardWire {
             out.putVarInt(result.rowCount());
             out.putBytes(result.rows());
             out.putBytes(result.checks());
+            out.putBytes(result.changes());
             PlanReport report = result.report();
             out.putBoolean(report != null);
             if (report != null) {
@@ -188,6 +189,7 @@ public final class ForwardWire {
             return new Result(
                     in.getVarLong(),
                     in.getVarInt(),
+                    in.getBytes(),
                     in.getBytes(),
                     in.getBytes(),
                     in.getBoolean()

@@ -229,6 +229,7 @@ final class LeafForwarder {
 
     private ForwardedResult accept(Candidate statement, ForwardReply.Result result, NodeId ranOn) {
         transactions.deferred().addEncoded(result.checks(), statement.plan().physical().root());
+        transactions.captured().addEncoded(result.changes());
         return statement.resultOf(result, ranOn);
     }
 

@@ -3,6 +3,7 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.state.SessionScope;
@@ -21,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogCalls {
     private final Services services;
     private final SessionScope session;
+    private final SlotFunctions slots;
 
-    public CatalogCalls(Services services, SessionScope session) {
+    public CatalogCalls(Services services, SessionScope session, SlotFunctions slots) {
+        this.slots = slots;
         this.services = services;
         this.session = session;
     }
@@ -40,6 +43,15 @@ public final class CatalogCalls {
                                     session.format())
                             : null;
             case "inet_client_port" -> peer != null ? Long.valueOf(peer.getPort()) : null;
+            case "pg_current_wal_lsn" -> services.changeLog().current();
+            case "pg_create_logical_replication_slot",
+                    "pg_drop_replication_slot",
+                    "pg_replication_slot_advance",
+                    "pg_logical_slot_get_binary_changes",
+                    "pg_logical_slot_peek_binary_changes",
+                    "pg_logical_slot_get_changes",
+                    "pg_logical_slot_peek_changes" ->
+                    slots.call(function, arguments);
             case "pg_postmaster_start_time" -> services.startMicros();
             case "pg_export_snapshot" -> exportSnapshot(schema, transaction);
             case "pg_stat_statements_reset" -> {

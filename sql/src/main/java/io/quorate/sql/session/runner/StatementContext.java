@@ -104,7 +104,8 @@ public final class StatementContext implements AutoCloseable {
                 deferred,
                 meter,
                 stages,
-                memberLocks());
+                memberLocks(),
+                functions.session().transactions().captured());
     }
 
     private MemberLocks memberLocks() {

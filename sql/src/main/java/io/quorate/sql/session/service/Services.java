@@ -12,6 +12,8 @@ import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
+import io.quorate.sql.feed.log.ChangeLog;
+import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
@@ -44,6 +46,8 @@ public record Services(
         ClusterSessions sessions,
         ClusterLocks locks,
         NotificationHub notifications,
+        ChangeLog changeLog,
+        SlotStore slots,
         StatementMonitor monitor,
         RegionClient regions,
         long startMicros) {}

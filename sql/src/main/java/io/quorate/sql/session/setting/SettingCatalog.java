@@ -6,6 +6,7 @@ import static io.quorate.sql.session.setting.ValueRule.oneOf;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.session.setting.ValueRule.Input;
 import io.quorate.sql.textsearch.Configuration;
@@ -92,6 +93,10 @@ final class SettingCatalog {
                 "postgres",
                 oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601"));
         applied("lock_timeout", "0", TIMEOUT);
+        applied(
+                Settings.SLOT_KEEP_TIME,
+                "1d",
+                new NumberRule(true, "ms", 1_000, 30 * 86_400_000.0));
         applied("max_staleness", "10s", STALENESS);
         applied(
                 "plan_cache_mode",
@@ -110,6 +115,7 @@ final class SettingCatalog {
         applied("transaction_isolation", "read committed", SettingCatalog::isolation);
         applied("transaction_mode", "pessimistic", oneOf("pessimistic", "optimistic"));
         applied("transaction_read_only", "off", bool());
+        applied(Settings.SENDER_TIMEOUT, "1min", new NumberRule(true, "ms", 0, Integer.MAX_VALUE));
         applied("work_mem", "64MB", WORK_MEMORY);
 
         singleValue("array_nulls", "on", bool());
@@ -145,6 +151,11 @@ final class SettingCatalog {
         readOnly("server_encoding", "UTF8");
         readOnly("server_version", "15.0");
         readOnly("server_version_num", "150000");
+        // Consumers of logical replication read these before they start.
+        readOnly("data_directory_mode", "0700");
+        readOnly("max_replication_slots", Integer.toString(SlotStore.SLOTS_MAX));
+        readOnly("max_wal_senders", Integer.toString(SlotStore.SLOTS_MAX));
+        readOnly("wal_level", "logical");
         // There is no autovacuum. Monitoring queries read its settings all the same.
         readOnly("autovacuum", "off");
         readOnly("autovacuum_naptime", "1min");

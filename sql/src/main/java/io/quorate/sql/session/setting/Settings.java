@@ -33,6 +33,9 @@ public final class Settings {
     public static final List<String> TRANSACTION_MODES =
             List.of("transaction_isolation", "transaction_read_only", "transaction_deferrable");
 
+    public static final String SLOT_KEEP_TIME = "max_slot_keep_time";
+    public static final String SENDER_TIMEOUT = "wal_sender_timeout";
+
     static final String REPLICATION_ROLE = "session_replication_role";
     static final String TEMP_FILE_LIMIT = "temp_file_limit";
 
@@ -507,5 +510,10 @@ public final class Settings {
 
     private static String key(String name) {
         return name.toLowerCase(Locale.ROOT);
+    }
+
+    /// The value of a setting whose unit is the millisecond.
+    public long millis(String name) {
+        return SettingCatalog.TIMEOUT.amount(require(name));
     }
 }

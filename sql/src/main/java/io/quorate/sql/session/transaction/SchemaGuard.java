@@ -362,20 +362,19 @@ public final class SchemaGuard {
     }
 
     /// Commits within the lease of a schema that allows the transaction's writes, and not after `limit`.
-    void commit(Transaction transaction, Supplier<Timestamp> limit) {
+    Timestamp commit(Transaction transaction, Supplier<Timestamp> limit) {
         SchemaPin held = pin;
         if (held == null || changesSchema() || (pinsReads && !transaction.hasWrites())) {
             // A schema change has validated its pin against the version that it replaces, and a
             // transaction that only read is serialized at its snapshot.
-            transaction.commit(limit);
-            return;
+            return transaction.commit(limit);
         }
         Catalog now = schemas.catalog();
         for (long blocked : held.takeBlockedReads(now)) {
             transaction.countAsRead(CatalogStore.descriptorOf(blocked, now));
         }
         try {
-            transaction.commit(() -> Timestamp.min(limit.get(), schemas.maxCommit(held)));
+            return transaction.commit(() -> Timestamp.min(limit.get(), schemas.maxCommit(held)));
         } catch (QuorateException error) {
             if (error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
                 // The commit may still arrive, so it keeps its lease.

@@ -18,6 +18,8 @@ import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.feed.log.CapturedChanges;
+import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.PhysicalPlan;
@@ -50,6 +52,7 @@ public final class TransactionState {
     private final TemporaryObjects temporary;
     private final Client client;
     private final SessionChannels channels;
+    private final CapturedChanges captured;
     private final SessionLocks locks;
     private final SessionClock clock;
     private final UndoLog undo = new UndoLog();
@@ -127,6 +130,7 @@ public final class TransactionState {
             TemporaryObjects temporary,
             Client client,
             SessionChannels channels,
+            ChangeLog changeLog,
             SessionLocks locks,
             MemoryAccount running,
             MemoryAccount state) {
@@ -140,6 +144,12 @@ public final class TransactionState {
         clock = new SessionClock(schemas.env().clock());
         savepoints = new Savepoints(state);
         deferred = new DeferredChecks(running);
+        captured =
+                new CapturedChanges(
+                        changeLog,
+                        temporary.database(),
+                        () -> Check.present(transaction, "rows change in a transaction"),
+                        running.open("the change log"));
         publisher =
                 new SchemaPublisher(
                         schemas, locks, () -> settings.forStatements().lockTimeoutMillis());
@@ -167,6 +177,8 @@ public final class TransactionState {
                 (mark, earlier) -> mark == earlier ? 0 : temporary.markBytes());
         undo.register(always, settings::mark, settings::rollbackTo, Settings.Mark::bytesBeyond);
         undo.register(always, channels::mark, channels::rollbackTo);
+        undo.register(
+                always, captured::mark, captured::rollbackTo, CapturedChanges.Mark::bytesBeyond);
         undo.register(
                 // A function that the statement called may have changed the schema.
                 Set.of(UndoLog.Scope.SAVEPOINT, UndoLog.Scope.ROW_RETRY),
@@ -753,6 +765,7 @@ public final class TransactionState {
     public void commitAlone() {
         commitWithNotifications(Check.present(transaction, "the statement has begun one"));
         transaction = null;
+        captured.clear();
         guard.end();
     }
 
@@ -760,6 +773,7 @@ public final class TransactionState {
     public void abandonAlone() {
         Transaction open = transaction;
         transaction = null;
+        captured.clear();
         if (open != null) {
             open.rollback();
         }
@@ -775,7 +789,17 @@ public final class TransactionState {
                 open,
                 limit ->
                         locks.commit(fence ->
-                                guard.commit(open, () -> Timestamp.min(limit.get(), fence.get()))));
+                                captured.commit(
+                                        open,
+                                        deadline ->
+                                                guard.commit(
+                                                        open,
+                                                        () ->
+                                                                Timestamp.min(
+                                                                        deadline,
+                                                                        Timestamp.min(
+                                                                                limit.get(),
+                                                                                fence.get()))))));
         if (writes) {
             client.afterCommit();
         }
@@ -809,6 +833,7 @@ public final class TransactionState {
         transaction = null;
         changes = null;
         guard.end();
+        captured.clear();
         rollBack(open, own);
         locks.rollbackTo(0);
     }
@@ -833,6 +858,7 @@ public final class TransactionState {
         clock.endTransaction();
         savepoints.keep(0);
         deferred.clear();
+        captured.clear();
         channels.rollbackTo(0);
         temporary.end(committed);
         guard.end();
@@ -870,6 +896,10 @@ public final class TransactionState {
 
     public SessionChannels channels() {
         return channels;
+    }
+
+    public CapturedChanges captured() {
+        return captured;
     }
 
     public SessionClock clock() {

@@ -38,6 +38,7 @@ import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.nested.RoutineHost;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
@@ -110,6 +111,11 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public SchemaTransaction changes() {
         return transactions.changes();
+    }
+
+    @Override
+    public CapturedChanges captured() {
+        return transactions.captured();
     }
 
     @Override

@@ -132,7 +132,9 @@ public final class ClassFamily {
                 .set("relhassubclass", hasChildren)
                 .set("relispartition", bound != null)
                 .set("relpartbound", bound == null ? null : PartitionFamily.storedBound(bound))
-                .set("relreplident", "d");
+                .set(
+                        "relreplident",
+                        String.valueOf(schema.replication().identityOf(table.oid()).kind()));
         for (IndexDescriptor index : visibleIndexes(table)) {
             relation(
                             schema,

@@ -24,6 +24,7 @@ public final class Descriptions {
                     Map.entry("pg_policy", CommentTarget.POLICY),
                     Map.entry("pg_collation", CommentTarget.COLLATION),
                     Map.entry("pg_extension", CommentTarget.EXTENSION),
+                    Map.entry("pg_publication", CommentTarget.PUBLICATION),
                     Map.entry("pg_database", CommentTarget.DATABASE),
                     Map.entry("pg_authid", CommentTarget.ROLE));
 

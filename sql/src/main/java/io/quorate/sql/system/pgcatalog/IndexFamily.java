@@ -78,6 +78,9 @@ public final class IndexFamily {
                     .set("indisunique", index.isDistinct())
                     .set("indnullsnotdistinct", index.nullsNotDistinct())
                     .set("indisprimary", index.primary())
+                    .set(
+                            "indisreplident",
+                            schema.replication().identityOf(table.oid()).index() == index.oid())
                     .set("indisexclusion", index.isExclusion())
                     .set("indimmediate", !index.deferral().isDeferrable())
                     .set("indisvalid", Hierarchy.isComplete(index, table, schema))

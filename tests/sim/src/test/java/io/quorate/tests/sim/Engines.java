@@ -7,6 +7,7 @@ import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
+import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import java.util.Map;
@@ -92,5 +93,16 @@ public final class Engines {
                 node.env().tasks().sleepNanos(PAUSE_NANOS);
             }
         }
+    }
+
+    /// A session that takes replication commands.
+    public ReplicationSession replicate(Cluster.Node node) {
+        QuorateSql engine =
+                Check.present(engines.get(node.id()), "a node that is used has an engine");
+        return (ReplicationSession)
+                engine.open(
+                        QuorateSql.SUPERUSER,
+                        QuorateSql.DATABASE,
+                        Map.of(ReplicationSession.SETTING, ReplicationSession.LOGICAL));
     }
 }

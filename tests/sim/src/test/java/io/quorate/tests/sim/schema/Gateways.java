@@ -11,6 +11,7 @@ import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
@@ -51,6 +52,10 @@ final class Gateways {
 
     long everCounted(String metric) {
         return cluster.everCounted(metric);
+    }
+
+    ReplicationSession replicate(Cluster.Node node) {
+        return engines.replicate(node);
     }
 
     private void started(Cluster.Node node) {

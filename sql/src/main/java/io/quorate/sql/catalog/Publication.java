@@ -1,0 +1,160 @@
+package io.quorate.sql.catalog;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A set of tables whose changes a replication slot can stream.
+///
+/// @param actions in the order of their declaration
+/// @param isViaRoot whether a partition's changes are those of its topmost published ancestor
+/// @param tables in order of the tables' oids
+public record Publication(
+        long oid,
+        String name,
+        long owner,
+        boolean isForAllTables,
+        List<Action> actions,
+        boolean isViaRoot,
+        List<Member> tables,
+        List<SchemaMember> schemas) {
+    public static final String NOUN = "publication";
+
+    /// Numbered by position in stored forms.
+    public enum Action {
+        INSERT,
+        UPDATE,
+        DELETE,
+        TRUNCATE;
+
+        public int bit() {
+            return 1 << ordinal();
+        }
+    }
+
+    /// @param columnIds ascending; empty for all
+    /// @param expressionSql the row filter as bound SQL; null for none
+    /// @param filterColumnIds the columns that the filter reads
+    public record Member(
+            long oid,
+            long relationOid,
+            List<Integer> columnIds,
+            @Nullable String expressionSql,
+            List<Integer> filterColumnIds) {
+        public Member withFilter(String sql) {
+            return new Member(oid, relationOid, columnIds, sql, filterColumnIds);
+        }
+    }
+
+    public record SchemaMember(long oid, long namespace) {}
+
+    /// How a table's changes are published.
+    ///
+    /// @param target the table that consumers see: itself, or an ancestor `level` steps above
+    /// @param member has the column list and row filter, in terms of `target`; null for neither
+    public record Route(
+            Publication publication, TableDescriptor target, int level, @Nullable Member member) {
+        public List<Integer> columnIds() {
+            return member == null ? List.of() : member.columnIds();
+        }
+
+        public @Nullable String filter() {
+            return member == null ? null : member.expressionSql();
+        }
+    }
+
+    public Publication {
+        actions = actions.stream().distinct().sorted().toList();
+        tables = tables.stream().sorted(Comparator.comparingLong(Member::relationOid)).toList();
+        schemas = List.copyOf(schemas);
+    }
+
+    public static boolean isPublishable(TableDescriptor table) {
+        return table.query() == null && !Schema.isTemporary(table.schema());
+    }
+
+    public int actionBits() {
+        int bits = 0;
+        for (Action action : actions) {
+            bits |= action.bit();
+        }
+        return bits;
+    }
+
+    public @Nullable Member member(long table) {
+        int low = 0;
+        int high = tables.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            Member member = tables.get(middle);
+            if (member.relationOid() == table) {
+                return member;
+            } else if (member.relationOid() < table) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return null;
+    }
+
+    /// Null if it does not publish the table. A partitioned table has a route only [via the root][#isViaRoot].
+    public @Nullable Route routeOf(TableDescriptor table, Schema schema) {
+        if (!isPublishable(table) || (table.isPartitioned() && !isViaRoot)) {
+            return null;
+        }
+        List<TableDescriptor> lineage = Hierarchy.lineage(table, schema);
+        for (int level = lineage.size() - 1; level >= 0; level--) {
+            TableDescriptor above = lineage.get(level);
+            if (member(above.oid()) != null || hasSchemaOf(above, schema)) {
+                TableDescriptor target = isViaRoot ? above : table;
+                return new Route(
+                        this,
+                        target,
+                        isViaRoot ? level : 0,
+                        hasSchemaOf(target, schema) ? null : member(target.oid()));
+            }
+        }
+        return null;
+    }
+
+    /// The tables as consumers see them, in order of oid.
+    public List<Route> targets(Schema schema) {
+        List<Route> targets = new ArrayList<>();
+        for (TableDescriptor table : schema.tables()) {
+            Route route = routeOf(table, schema);
+            if (route != null && route.level() == 0) {
+                targets.add(route);
+            }
+        }
+        return targets;
+    }
+
+    private boolean hasSchemaOf(TableDescriptor table, Schema schema) {
+        if (isForAllTables || schemas.isEmpty()) {
+            return isForAllTables;
+        }
+        NamespaceDescriptor namespace = schema.namespace(table.schema());
+        return namespace != null
+                && schemas.stream().anyMatch(each -> each.namespace() == namespace.oid());
+    }
+
+    public Publication withName(String newName) {
+        return RecordCopy.of(this).set(Publication::name).to(newName).build();
+    }
+
+    public Publication withOwner(long role) {
+        return RecordCopy.of(this).set(Publication::owner).to(role).build();
+    }
+
+    public Publication withOptions(List<Action> newActions, boolean viaRoot) {
+        return new Publication(
+                oid, name, owner, isForAllTables, newActions, viaRoot, tables, schemas);
+    }
+
+    public Publication withMembers(List<Member> newTables, List<SchemaMember> newSchemas) {
+        return new Publication(
+                oid, name, owner, isForAllTables, actions, isViaRoot, newTables, newSchemas);
+    }
+}

@@ -1,0 +1,217 @@
+package io.quorate.sql.feed.log;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.sql.catalog.Publication;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.type.ObjectNames;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The changes of published tables that a session's transaction has made, in their order. Full chunks go into the
+/// transaction's write buffer, which can spill; the rest is committed in its [Head]. For one thread.
+public final class CapturedChanges {
+    static final int CHUNK_BYTES = 64 << 10;
+
+    /// What a leaf may send to its gateway.
+    private static final int LEAF_BYTES_MAX = 1 << 20;
+
+    private final ChangeLog log;
+    private final long database;
+    private final Supplier<Transaction> transaction;
+    private final Reservation memory;
+
+    /// By oid. Looked up by key only.
+    private final Map<Long, PublishedTable> tables = new HashMap<>();
+
+    /// The layout that a reader will have for each table at this point. Looked up by key only.
+    private final Map<Long, ByteSlice> described = new HashMap<>();
+
+    /// Null while nothing is logged. Replaced, not cleared, since marks refer to it.
+    private @Nullable ByteWriter tail;
+
+    private int chunks;
+    private long changes;
+
+    /// Null unless the transaction is a leaf.
+    private @Nullable Supplier<QuorateException> tooLargeForLeaf;
+
+    /// The changes up to one moment. The transaction's own rollback removes later chunks.
+    public record Mark(@Nullable ByteWriter tail, int tailBytes, int chunks, long changes) {
+        private static final Mark NONE = new Mark(null, 0, 0, 0);
+
+        /// A mark keeps its tail alive after that has become a chunk.
+        public long bytesBeyond(@Nullable Mark earlier) {
+            return tail == null || (earlier != null && earlier.tail == tail) ? 0 : CHUNK_BYTES;
+        }
+    }
+
+    public CapturedChanges(
+            ChangeLog log, long database, Supplier<Transaction> transaction, Reservation memory) {
+        this.log = log;
+        this.database = database;
+        this.transaction = transaction;
+        this.memory = memory;
+    }
+
+    /// For one statement; null if no publication has the table.
+    public @Nullable TableCapture of(
+            TableDescriptor table, Schema schema, Supplier<ObjectNames> names) {
+        PublishedTable published = published(table, schema);
+        return published == null ? null : new TableCapture(this, published, names.get());
+    }
+
+    private @Nullable PublishedTable published(TableDescriptor table, Schema schema) {
+        if (schema.replication().publications().isEmpty()) {
+            return null;
+        }
+        PublishedTable known = tables.get(table.oid());
+        if (known == null || !known.isFor(table, schema)) {
+            known = new PublishedTable(table, schema);
+            tables.put(table.oid(), known);
+        }
+        return known.isPublished() ? known : null;
+    }
+
+    public void truncated(
+            Collection<TableDescriptor> truncated,
+            Schema schema,
+            boolean cascades,
+            boolean restartsIdentity) {
+        List<Long> oids = new ArrayList<>();
+        for (TableDescriptor table : truncated) {
+            PublishedTable published = published(table, schema);
+            if (published != null && published.logs(Publication.Action.TRUNCATE)) {
+                describe(published);
+                oids.add(table.oid());
+            }
+        }
+        if (!oids.isEmpty()) {
+            append(new Entry.Truncate(oids, cascades, restartsIdentity));
+            changes++;
+        }
+    }
+
+    void add(PublishedTable table, Entry change) {
+        describe(table);
+        append(change);
+        changes++;
+    }
+
+    private void describe(PublishedTable table) {
+        ByteSlice layout = table.encodedLayout();
+        if (!layout.equals(described.put(table.oid(), layout))) {
+            append(new Entry.Described(table.oid(), layout));
+        }
+    }
+
+    /// Each entry follows its length.
+    private void append(Entry entry) {
+        ByteWriter out = new ByteWriter();
+        out.putInt(0);
+        entry.write(out);
+        out.setInt(0, out.length() - Integer.BYTES);
+        append(out.intoSlice());
+    }
+
+    private void append(ByteSlice bytes) {
+        ByteWriter last = tail == null ? new ByteWriter() : tail;
+        ByteSlice rest = bytes;
+        if (tooLargeForLeaf != null && last.length() + rest.length() > LEAF_BYTES_MAX) {
+            throw tooLargeForLeaf.get();
+        }
+        while (tooLargeForLeaf == null && last.length() + rest.length() > CHUNK_BYTES) {
+            int room = CHUNK_BYTES - last.length();
+            last.putRaw(rest.slice(0, room));
+            rest = rest.slice(room);
+            Transaction writer = transaction.get();
+            // The key has the start timestamp in it, so nobody else has written it.
+            writer.overwrite(
+                    LogKeys.chunk(writer.start(), chunks++), last.toSlice(), writer.start());
+            last = new ByteWriter();
+        }
+        last.putRaw(rest);
+        tail = last;
+        memory.force(last.length());
+    }
+
+    public Mark mark() {
+        return tail == null ? Mark.NONE : new Mark(tail, tail.length(), chunks, changes);
+    }
+
+    public void rollbackTo(Mark mark) {
+        tail = mark.tail();
+        if (tail != null) {
+            tail.truncate(mark.tailBytes());
+        }
+        chunks = mark.chunks();
+        changes = mark.changes();
+        described.clear();
+        memory.force(mark.tailBytes());
+    }
+
+    /// The transaction is over.
+    public void clear() {
+        if (tail != null || !tables.isEmpty()) {
+            rollbackTo(Mark.NONE);
+            tables.clear();
+        }
+    }
+
+    /// Commits the transaction with its head.
+    ///
+    /// @param commit is given the latest timestamp at which it may commit, and returns that of the commit
+    public void commit(Transaction open, UnaryOperator<Timestamp> commit) {
+        if (tail == null) {
+            var _ = commit.apply(Timestamp.MAX);
+        } else {
+            log.commit(
+                    open,
+                    database,
+                    new Head(open.start(), changes, chunks, tail.toSlice()),
+                    commit);
+        }
+    }
+
+    // Forwarding.
+
+    /// Says whether the next transaction is a leaf, whose changes go to its root.
+    ///
+    /// @param tooLarge null if it is none
+    public void setLeaf(@Nullable Supplier<QuorateException> tooLarge) {
+        tooLargeForLeaf = tooLarge;
+    }
+
+    /// Removes the changes of a leaf's last statement, and returns them for [#addEncoded].
+    public ByteSlice takeEncoded() {
+        if (tail == null) {
+            return ByteSlice.EMPTY;
+        }
+        ByteWriter out = new ByteWriter();
+        out.putVarLong(changes);
+        out.putRaw(tail.toSlice());
+        rollbackTo(Mark.NONE);
+        return out.intoSlice();
+    }
+
+    public void addEncoded(ByteSlice encoded) {
+        if (!encoded.isEmpty()) {
+            ByteReader in = new ByteReader(encoded);
+            changes += in.getVarLong();
+            append(in.getRaw(in.remaining()));
+            described.clear();
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorate.sql.feed.log;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One item of a transaction's changes. A row has a value for each column of the table's last [Described] layout: its
+/// length plus one, or 0 for NULL, and its bytes. An old row has NULL outside the replica identity.
+public sealed interface Entry {
+    /// @param layout an encoded [Layout]
+    record Described(long table, ByteSlice layout) implements Entry {}
+
+    record Insert(long table, ByteSlice row) implements Entry {}
+
+    /// @param oldRow null if the replica identity is an index whose values stay
+    record Update(long table, @Nullable ByteSlice oldRow, ByteSlice row) implements Entry {}
+
+    record Delete(long table, ByteSlice oldRow) implements Entry {}
+
+    record Truncate(List<Long> tables, boolean cascades, boolean restartsIdentity)
+            implements Entry {}
+
+    default void write(ByteWriter out) {
+        switch (this) {
+            case Described(long table, ByteSlice layout) -> write('L', table, layout, out);
+            case Insert(long table, ByteSlice row) -> write('I', table, row, out);
+            case Delete(long table, ByteSlice oldRow) -> write('D', table, oldRow, out);
+            case Update update -> {
+                ByteSlice oldRow = update.oldRow();
+                write(oldRow == null ? 'U' : 'K', update.table(), update.row(), out);
+                if (oldRow != null) {
+                    out.putBytes(oldRow);
+                }
+            }
+            case Truncate(List<Long> tables, boolean cascades, boolean restartsIdentity) -> {
+                out.putByte('T');
+                out.putVarInt(tables.size());
+                tables.forEach(out::putVarLong);
+                out.putBoolean(cascades);
+                out.putBoolean(restartsIdentity);
+            }
+        }
+    }
+
+    private static void write(char kind, long table, ByteSlice bytes, ByteWriter out) {
+        out.putByte(kind);
+        out.putVarLong(table);
+        out.putBytes(bytes);
+    }
+
+    static Entry read(ByteReader in) {
+        int kind = in.getByte();
+        if (kind == 'T') {
+            List<Long> tables = new ArrayList<>();
+            for (int left = in.getCount(); left > 0; left--) {
+                tables.add(in.getVarLong());
+            }
+            return new Truncate(tables, in.getBoolean(), in.getBoolean());
+        }
+        long table = in.getVarLong();
+        ByteSlice bytes = in.getBytes();
+        return switch (kind) {
+            case 'L' -> new Described(table, bytes);
+            case 'I' -> new Insert(table, bytes);
+            case 'D' -> new Delete(table, bytes);
+            case 'U' -> new Update(table, null, bytes);
+            case 'K' -> new Update(table, in.getBytes(), bytes);
+            default -> throw new CorruptBytes("a logged change of kind " + kind);
+        };
+    }
+
+    /// The values of a row, with null for NULL.
+    static List<@Nullable ByteSlice> valuesOf(ByteSlice row) {
+        List<@Nullable ByteSlice> values = new ArrayList<>();
+        ByteReader in = new ByteReader(row);
+        while (in.remaining() > 0) {
+            int length = in.getVarInt();
+            values.add(length == 0 ? null : in.getRaw(length - 1));
+        }
+        return values;
+    }
+}

@@ -1,0 +1,231 @@
+package io.quorate.sql.feed.output;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.catalog.Publication;
+import io.quorate.sql.catalog.Publication.Action;
+import io.quorate.sql.feed.log.Entry;
+import io.quorate.sql.feed.log.Layout;
+import io.quorate.sql.feed.log.LogReader;
+import io.quorate.sql.feed.log.LoggedTransaction;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.Types;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the log into `pgoutput` messages for one consumer. A transaction of which nothing is published gives none. For one
+/// thread.
+public final class Decoder {
+    /// How many entries [#next] reads before it gives its caller a turn.
+    private static final int STEPS_MAX = 1_024;
+
+    private static final int KNOWN_BYTES_MAX = 1 << 20;
+
+    private final LogReader reader;
+    private final List<Publication> publications;
+    private final RowFilters filters;
+    private final @Nullable SessionFormat format;
+
+    private final Deque<LoggedTransaction> batch = new ArrayDeque<>();
+    private final Deque<Message> ready = new ArrayDeque<>();
+
+    /// By encoded layout; empty where the consumer gets nothing. The maps are looked up by key only.
+    private final Map<ByteSlice, Optional<OutputTable>> known = new HashMap<>();
+
+    private int knownBytes;
+
+    /// By the oids of the entries of the running transaction.
+    private final Map<Long, OutputTable> tables = new HashMap<>();
+
+    /// What the consumer was last told of each table.
+    private final Map<Long, List<ByteSlice>> described = new HashMap<>();
+
+    private boolean hasBegun;
+    private long position;
+
+    /// @param lsn 0 for a description of a table or type, as in PostgreSQL
+    public record Message(long lsn, long xid, ByteSlice data, boolean isCommit) {}
+
+    /// @param format null for binary values
+    public Decoder(
+            LogReader reader,
+            List<Publication> publications,
+            RowFilters filters,
+            @Nullable SessionFormat format) {
+        this.reader = reader;
+        this.publications = publications;
+        this.filters = filters;
+        this.format = format;
+        position = reader.position();
+    }
+
+    /// Every transaction with a commit position below this one has been returned whole.
+    public long position() {
+        return isDrained() ? reader.position() : position;
+    }
+
+    /// How far the log has been read.
+    long fetchedUntil() {
+        return reader.position();
+    }
+
+    /// Whether [#fetch] is due.
+    public boolean isDrained() {
+        return batch.isEmpty() && ready.isEmpty();
+    }
+
+    /// Reads more of the log; false if there is no more up to `limit`.
+    public boolean fetch(long limit) {
+        position = reader.position();
+        List<LoggedTransaction> next = reader.next(limit);
+        if (next == null) {
+            return false;
+        }
+        StatementMemory.need(reader.batchBytes());
+        batch.addAll(next);
+        return true;
+    }
+
+    /// Null if it [is drained][#isDrained], or has worked for a while without finding one.
+    public @Nullable Message next() {
+        for (int steps = 0; steps < STEPS_MAX && ready.isEmpty() && !batch.isEmpty(); steps++) {
+            Cancellation.step();
+            step(batch.getFirst());
+        }
+        Message message = ready.pollFirst();
+        if (message != null && message.isCommit()) {
+            position = message.lsn();
+        }
+        return message;
+    }
+
+    private void step(LoggedTransaction transaction) {
+        switch (transaction.next()) {
+            case null -> {
+                if (hasBegun) {
+                    ready.add(
+                            new Message(
+                                    transaction.endLsn(),
+                                    xidOf(transaction),
+                                    Messages.commit(transaction),
+                                    true));
+                } else {
+                    position = transaction.endLsn();
+                }
+                hasBegun = false;
+                tables.clear();
+                batch.removeFirst();
+            }
+            case Entry.Described(long table, ByteSlice layout) ->
+                    tables.compute(table, (_, _) -> outputOf(layout));
+            case Entry.Insert insert -> {
+                OutputTable table = publishing(insert.table(), Action.INSERT);
+                List<@Nullable ByteSlice> row = Entry.valuesOf(insert.row());
+                if (table != null && table.passes(Action.INSERT, row)) {
+                    send(transaction, List.of(table), Messages.row('I', table, null, row, format));
+                }
+            }
+            case Entry.Delete delete -> {
+                OutputTable table = publishing(delete.table(), Action.DELETE);
+                List<@Nullable ByteSlice> row = Entry.valuesOf(delete.oldRow());
+                if (table != null && table.passes(Action.DELETE, row)) {
+                    send(transaction, List.of(table), Messages.row('D', table, row, null, format));
+                }
+            }
+            case Entry.Update update -> update(transaction, update);
+            case Entry.Truncate truncate -> {
+                // A partition that is published as its ancestor cannot be emptied alone.
+                List<OutputTable> emptied = new ArrayList<>();
+                for (long oid : truncate.tables()) {
+                    OutputTable table = publishing(oid, Action.TRUNCATE);
+                    if (table != null && !table.isAncestor()) {
+                        emptied.add(table);
+                    }
+                }
+                if (!emptied.isEmpty()) {
+                    send(transaction, emptied, Messages.truncate(truncate, emptied));
+                }
+            }
+        }
+    }
+
+    /// A row that enters or leaves the filter is inserted or deleted.
+    private void update(LoggedTransaction transaction, Entry.Update update) {
+        OutputTable table = publishing(update.table(), Action.UPDATE);
+        if (table == null) {
+            return;
+        }
+        ByteSlice old = update.oldRow();
+        List<@Nullable ByteSlice> oldRow = old == null ? null : Entry.valuesOf(old);
+        List<@Nullable ByteSlice> newRow = Entry.valuesOf(update.row());
+        boolean passes = table.passes(Action.UPDATE, newRow);
+        boolean passed = oldRow == null ? passes : table.passes(Action.UPDATE, oldRow);
+        if (passed || passes) {
+            char kind = !passed ? 'I' : passes ? 'U' : 'D';
+            send(
+                    transaction,
+                    List.of(table),
+                    Messages.row(
+                            kind, table, passed ? oldRow : null, passes ? newRow : null, format));
+        }
+    }
+
+    private @Nullable OutputTable publishing(long oid, Action action) {
+        OutputTable table = tables.get(oid);
+        return table != null && table.publishes(action) ? table : null;
+    }
+
+    private void send(
+            LoggedTransaction transaction, List<OutputTable> concerned, ByteSlice change) {
+        long xid = xidOf(transaction);
+        if (!hasBegun) {
+            hasBegun = true;
+            ready.add(
+                    new Message(transaction.changeLsn(), xid, Messages.begin(transaction), false));
+        }
+        for (OutputTable table : concerned) {
+            if (!table.description().equals(described.put(table.oid(), table.description()))) {
+                table.description().forEach(each -> ready.add(new Message(0, xid, each, false)));
+            }
+        }
+        ready.add(new Message(transaction.changeLsn(), xid, change, false));
+    }
+
+    private static long xidOf(LoggedTransaction transaction) {
+        return Types.xid(transaction.start().value());
+    }
+
+    private @Nullable OutputTable outputOf(ByteSlice encoded) {
+        Optional<OutputTable> table = known.get(encoded);
+        if (table == null) {
+            if (knownBytes > KNOWN_BYTES_MAX) {
+                known.clear();
+                described.clear();
+                knownBytes = 0;
+            }
+            Layout layout = Layout.decode(encoded);
+            List<Layout.Route> routes = layout.routes().stream().filter(this::isWanted).toList();
+            table =
+                    routes.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(new OutputTable(layout, routes, filters));
+            known.put(ByteSlice.wrap(encoded.toByteArray()), table);
+            knownBytes += encoded.length();
+        }
+        return table.orElse(null);
+    }
+
+    /// The publication may have been renamed since, or dropped and created again.
+    private boolean isWanted(Layout.Route route) {
+        return publications.stream()
+                .anyMatch(each ->
+                        each.oid() == route.publication() || each.name().equals(route.name()));
+    }
+}

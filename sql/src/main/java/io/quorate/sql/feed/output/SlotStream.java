@@ -1,0 +1,178 @@
+package io.quorate.sql.feed.output;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.feed.log.ChangeLog;
+import io.quorate.sql.feed.log.Lsn;
+import io.quorate.sql.internal.replication.ChangeStream;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// Streams a slot: wraps the [Decoder]'s messages, sends keepalives, and stores what the consumer confirms.
+public final class SlotStream implements ChangeStream {
+    /// How often a stream that has caught up reads the log.
+    private static final long POLL_NANOS = 50_000_000L;
+
+    /// It reads this far behind the present, where most commits have removed their locks.
+    private static final long LAG_MILLIS = 20;
+
+    private static final long SAVE_NANOS = 200_000_000L;
+    private static final long KEEPALIVE_NANOS = 1_000_000_000L;
+
+    /// The length of a standby status update.
+    private static final int STATUS_BYTES = 34;
+
+    private final Env env;
+    private final ChangeLog log;
+    private final Decoder decoder;
+    private final Owner owner;
+    private final long timeoutNanos;
+    private final LongAdder sentTransactions;
+
+    private long confirmed;
+    private long saved;
+    private long savedNanos;
+    private long keepaliveNanos;
+    private long heardNanos;
+    private long checkedNanos;
+    private long pollNanos;
+    private boolean isKeepaliveDue = true;
+    private boolean hasSentSinceKeepalive;
+    private boolean hasAskedForReply;
+
+    /// The session that holds the slot.
+    public interface Owner {
+        /// Throws if the slot or a publication is gone, or the session may no longer read them.
+        void check();
+
+        void save(long confirmed, long sent);
+
+        void release();
+    }
+
+    /// @param timeoutMillis how long the consumer may be silent; 0 for no limit
+    public SlotStream(Env env, ChangeLog log, Decoder decoder, Owner owner, long timeoutMillis) {
+        this.env = env;
+        this.log = log;
+        this.decoder = decoder;
+        this.owner = owner;
+        timeoutNanos = timeoutMillis * 1_000_000;
+        sentTransactions = env.metrics().counter("quorate_sql_replication_transactions_sent_total");
+        long now = env.clock().nanos();
+        savedNanos = now - SAVE_NANOS;
+        keepaliveNanos = now;
+        checkedNanos = now;
+        heardNanos = now;
+        pollNanos = now;
+    }
+
+    @Override
+    public @Nullable ByteSlice next() {
+        Cancellation.check();
+        long now = env.clock().nanos();
+        if (confirmed > saved && now - savedNanos >= SAVE_NANOS) {
+            save();
+        }
+        if (now - checkedNanos >= KEEPALIVE_NANOS) {
+            owner.check();
+            checkedNanos = now;
+        }
+        boolean asksForReply =
+                timeoutNanos > 0 && !hasAskedForReply && now - heardNanos > timeoutNanos / 2;
+        if (isKeepaliveDue || asksForReply || now - keepaliveNanos >= KEEPALIVE_NANOS) {
+            return keepalive(asksForReply, now);
+        }
+        if (hasAskedForReply && now - heardNanos > timeoutNanos) {
+            throw new QuorateException(
+                    ErrorCode.CONNECTION_FAILURE,
+                    "terminating walsender process due to replication timeout");
+        }
+        if (decoder.isDrained() && now - pollNanos >= 0) {
+            long limit = log.readable() - Lsn.of(LAG_MILLIS);
+            boolean hasRead = decoder.fetch(limit);
+            pollNanos =
+                    hasRead && decoder.fetchedUntil() < limit
+                            ? now
+                            : env.clock().nanos() + POLL_NANOS;
+        }
+        Decoder.Message message = decoder.next();
+        if (message != null) {
+            return data(message);
+        }
+        // A subscriber acts on a position when it has caught up.
+        return decoder.isDrained() && hasSentSinceKeepalive ? keepalive(false, now) : null;
+    }
+
+    @Override
+    public long pauseNanos() {
+        return decoder.isDrained() ? Math.max(0, pollNanos - env.clock().nanos()) : 0;
+    }
+
+    private ByteSlice data(Decoder.Message message) {
+        hasSentSinceKeepalive = true;
+        if (message.isCommit()) {
+            sentTransactions.increment();
+        }
+        ByteWriter out = new ByteWriter(message.data().length() + 1 + 3 * Long.BYTES);
+        out.putByte('w');
+        out.putLong(message.lsn());
+        // Consumers take the end of the log for a position that they have received.
+        out.putLong(message.lsn());
+        out.putLong(Messages.microsOf(env.clock().wallMillis()));
+        out.putRaw(message.data());
+        return out.intoSlice();
+    }
+
+    private ByteSlice keepalive(boolean asksForReply, long now) {
+        if (asksForReply) {
+            // The time in which nobody read the consumer's messages does not count against it.
+            hasAskedForReply = true;
+            heardNanos = now - timeoutNanos / 2;
+        }
+        isKeepaliveDue = false;
+        hasSentSinceKeepalive = false;
+        keepaliveNanos = now;
+        ByteWriter out = new ByteWriter();
+        out.putByte('k');
+        out.putLong(decoder.position());
+        out.putLong(Messages.microsOf(env.clock().wallMillis()));
+        out.putBoolean(asksForReply);
+        return out.intoSlice();
+    }
+
+    @Override
+    public void receive(ByteSlice message) {
+        heardNanos = env.clock().nanos();
+        hasAskedForReply = false;
+        if (message.length() >= STATUS_BYTES && message.get(0) == 'r') {
+            // After the kind come the written, flushed and applied positions.
+            long flushed = message.getLong(1 + Long.BYTES);
+            confirmed = Math.max(confirmed, Math.min(flushed, decoder.position()));
+            isKeepaliveDue |= message.get(STATUS_BYTES - 1) != 0;
+        } else if (message.isEmpty() || message.get(0) != 'h') {
+            // 'h' is a physical standby's feedback on its snapshots.
+            throw new QuorateException(ErrorCode.PROTOCOL_VIOLATION, "invalid standby message");
+        }
+    }
+
+    private void save() {
+        owner.save(confirmed, decoder.position());
+        saved = confirmed;
+        savedNanos = env.clock().nanos();
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (confirmed > saved) {
+                Cancellation.ignore(this::save);
+            }
+        } finally {
+            owner.release();
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.quorate.sql.internal.replication;
+
+import io.quorate.common.bytes.ByteSlice;
+import org.jspecify.annotations.Nullable;
+
+/// The server's end of START_REPLICATION: the contents of CopyData messages in both directions. For the session's thread.
+public interface ChangeStream extends AutoCloseable {
+    /// Null if there is none at the moment.
+    @Nullable ByteSlice next();
+
+    /// How long to wait for the client's messages before [#next] is called again.
+    long pauseNanos();
+
+    void receive(ByteSlice message);
+
+    /// Stores what the client has confirmed, and releases the slot.
+    @Override
+    void close();
+}

@@ -1,0 +1,123 @@
+package io.quorate.sql.system.replication;
+
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Publication;
+import io.quorate.sql.catalog.Publication.Action;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.system.pgcatalog.Contents;
+import io.quorate.sql.system.pgcatalog.Definitions;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypedDatum;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `pg_publication` and the relations and functions around it.
+public final class PublicationCatalogs {
+    private PublicationCatalogs() {}
+
+    public static void register(Contents contents) {
+        contents.ofSchema(Schema.PG_CATALOG, "pg_publication", PublicationCatalogs::publications);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_publication_rel", PublicationCatalogs::members);
+        contents.ofSchema(
+                Schema.PG_CATALOG, "pg_publication_namespace", PublicationCatalogs::schemas);
+        contents.ofDefinitions(
+                Schema.PG_CATALOG, "pg_publication_tables", PublicationCatalogs::tables);
+    }
+
+    private static void publications(Schema schema, RowSet rows) {
+        for (Publication publication : schema.replication().publications()) {
+            rows.row()
+                    .set("oid", publication.oid())
+                    .set("pubname", publication.name())
+                    .set("pubowner", publication.owner())
+                    .set("puballtables", publication.isForAllTables())
+                    .set("pubinsert", publication.actions().contains(Action.INSERT))
+                    .set("pubupdate", publication.actions().contains(Action.UPDATE))
+                    .set("pubdelete", publication.actions().contains(Action.DELETE))
+                    .set("pubtruncate", publication.actions().contains(Action.TRUNCATE))
+                    .set("pubviaroot", publication.isViaRoot());
+        }
+    }
+
+    private static void members(Schema schema, RowSet rows) {
+        for (Publication publication : schema.replication().publications()) {
+            for (Publication.Member member : publication.tables()) {
+                rows.row()
+                        .set("oid", member.oid())
+                        .set("prpubid", publication.oid())
+                        .set("prrelid", member.relationOid())
+                        .set("prqual", member.expressionSql())
+                        .set("prattrs", vector(member.columnIds()));
+            }
+        }
+    }
+
+    private static void schemas(Schema schema, RowSet rows) {
+        for (Publication publication : schema.replication().publications()) {
+            for (Publication.SchemaMember member : publication.schemas()) {
+                rows.row()
+                        .set("oid", member.oid())
+                        .set("pnpubid", publication.oid())
+                        .set("pnnspid", member.namespace());
+            }
+        }
+    }
+
+    private static void tables(Schema schema, Definitions definitions, RowSet rows) {
+        for (Publication publication : schema.replication().publications()) {
+            for (Publication.Route route : publication.targets(schema)) {
+                TableDescriptor table = route.target();
+                List<String> names =
+                        table.visibleColumns().stream()
+                                .filter(column ->
+                                        route.columnIds().isEmpty()
+                                                || route.columnIds().contains(column.id()))
+                                .map(ColumnDescriptor::name)
+                                .toList();
+                rows.row()
+                        .set("pubname", publication.name())
+                        .set("schemaname", table.schema())
+                        .set("tablename", table.name())
+                        .set("attnames", names.isEmpty() ? null : SqlArray.of(SqlType.NAME, names))
+                        .set("rowfilter", definitions.expression(route.filter(), table, false));
+            }
+        }
+    }
+
+    /// `pg_get_publication_tables`.
+    public static Iterator<?> targets(Schema schema, String name) {
+        return schema.replication().require(name).targets(schema).stream()
+                .map(route ->
+                        List.of(
+                                new TypedDatum(SqlType.OID, route.target().oid()),
+                                new TypedDatum(SqlType.INT2VECTOR, vector(route.columnIds())),
+                                new TypedDatum(SqlType.PG_NODE_TREE, route.filter())))
+                .toList()
+                .iterator();
+    }
+
+    /// `pg_relation_is_publishable`.
+    public static boolean isPublishable(Schema schema, long oid) {
+        TableDescriptor table = schema.table(oid);
+        return table != null && Publication.isPublishable(table);
+    }
+
+    /// `pg_get_replica_identity_index`.
+    public static @Nullable Long identityIndex(Schema schema, long oid) {
+        TableDescriptor table = schema.table(oid);
+        IndexDescriptor index =
+                table == null ? null : schema.replication().identityOf(oid).indexIn(table);
+        return index == null ? null : index.oid();
+    }
+
+    private static @Nullable SqlArray vector(List<Integer> ids) {
+        return ids.isEmpty()
+                ? null
+                : SqlArray.vector(SqlType.INT2, ids.stream().map(Integer::longValue).toArray());
+    }
+}

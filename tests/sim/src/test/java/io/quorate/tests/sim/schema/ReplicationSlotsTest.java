@@ -1,0 +1,145 @@
+package io.quorate.tests.sim.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Promise;
+import io.quorate.common.env.Tasks;
+import io.quorate.region.api.KeyRange;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.txn.api.Transaction;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Slots beside open transactions, and on a cluster that keeps old versions for a second.
+class ReplicationSlotsTest {
+    private static final String CREATE =
+            "SELECT pg_create_logical_replication_slot('s', 'pgoutput')";
+    private static final String STATUS = "SELECT wal_status FROM pg_replication_slots";
+
+    private static final String KINDS =
+            """
+            SELECT coalesce(string_agg(chr(get_byte(data, 0)), ''), '')
+            FROM pg_logical_slot_peek_binary_changes('s', NULL, NULL, 'proto_version', '1', 'publication_names', 'p')\
+            """;
+
+    private final SimWorld world = new SimWorld(1);
+    private final SimRandom random = world.random("test");
+    private final Gateways gateways = new Gateways(world);
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    @Test
+    void noUnloggedChangeCommitsAfterATableIsCaptured() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "CREATE TABLE t (id int)",
+                            "CREATE TABLE later (id int)",
+                            "CREATE PUBLICATION p FOR TABLE t");
+                    requireWaitForWriterOf("t", CREATE);
+                    requireWaitForWriterOf("later", "ALTER PUBLICATION p ADD TABLE later");
+                    assertThat(run(KINDS)).isEqualTo("");
+                    run("INSERT INTO t VALUES (2)", "INSERT INTO later VALUES (2)");
+                    assertThat(run(KINDS)).isEqualTo("BRICBRIC");
+                });
+    }
+
+    private void requireWaitForWriterOf(String table, String statement) {
+        Promise<Boolean> hasWritten = new Promise<>();
+        Tasks.Task writer =
+                world.env()
+                        .tasks()
+                        .start(
+                                "writer",
+                                () ->
+                                        gateways.call(
+                                                random,
+                                                (_, sql) -> {
+                                                    sql.execute("BEGIN");
+                                                    sql.execute(
+                                                            "INSERT INTO " + table + " VALUES (1)");
+                                                    hasWritten.complete(true);
+                                                    sql.execute("SELECT pg_sleep(2)");
+                                                    return sql.execute("COMMIT");
+                                                }));
+        hasWritten.await();
+        run(statement);
+        assertThat(run("SELECT count(*) FROM " + table)).isEqualTo(1L);
+        writer.join();
+    }
+
+    @Test
+    void aSlotHoldsItsChangesUntilItsLimitAndIsThenLost() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "CREATE TABLE t (v text)",
+                            "CREATE PUBLICATION p FOR TABLE t",
+                            "SET max_slot_keep_time = '8s'",
+                            CREATE);
+                    sleep(10);
+                    assertThat(run(STATUS))
+                            .as("time without changes does not count")
+                            .isEqualTo("reserved");
+
+                    run("INSERT INTO t VALUES (repeat('x', 100000))", "DROP TABLE t");
+                    sleep(5);
+                    assertThat(run(KINDS)).isEqualTo("BRIC");
+                    assertThat(hasKeys("rc")).isTrue();
+
+                    sleep(8);
+                    assertThat(run(STATUS)).isEqualTo("lost");
+                    gateways.call(
+                            random,
+                            (_, sql) ->
+                                    assertThatThrownBy(() -> sql.execute(KINDS))
+                                            .hasMessageContaining("can no longer get changes"));
+                    assertThat(hasKeys("rc")).as("chunks are collected").isFalse();
+                    if (Boolean.getBoolean("quorate.full")) {
+                        sleep(540);
+                        assertThat(hasKeys("rh")).as("heads are collected").isFalse();
+                    }
+                });
+    }
+
+    private boolean hasKeys(String prefix) {
+        return gateways.call(
+                random,
+                (node, _) -> {
+                    Transaction reader = node.transactions().readAt(node.tso().oracle().next());
+                    try (Transaction.RowCursor rows =
+                            reader.scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 1)) {
+                        return rows.next() != null;
+                    } finally {
+                        reader.rollback();
+                    }
+                });
+    }
+
+    private void sleep(int seconds) {
+        world.env().tasks().sleepNanos(Duration.ofSeconds(seconds).toNanos());
+    }
+
+    /// Returns the first value of the last statement.
+    private Object run(String... statements) {
+        return gateways.call(
+                random,
+                (_, sql) -> {
+                    List<Object[]> rows = List.of();
+                    for (String statement : statements) {
+                        rows = sql.execute(statement);
+                    }
+                    return rows.isEmpty() ? "no row" : rows.getFirst()[0];
+                });
+    }
+}
