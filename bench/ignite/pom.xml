@@ -5,7 +5,7 @@
   <!-- Without a parent: Ignite would get Quorate's versions of Calcite, Netty and RocksDB. -->
   <groupId>io.quorate</groupId>
   <artifactId>quorate-bench-ignite</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0</version>
   <description>Apache Ignite and a client of it, to measure beside Quorate. Built with -Pbench only.</description>
 
   <properties>
