@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ class ManualTest {
     private static final Pattern REFUSAL = Pattern.compile("(?m)\\| `([^`]+)` \\| (\\w{5}) \\|$");
     private static final Pattern LINK = Pattern.compile("]\\(([\\w./-]*)(?:#([\\w-]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+    private static final Pattern VERSION = Pattern.compile("<version>(.*?)</version>");
 
     /// Not the shared one: examples split tables, move leaders and leave their objects behind.
     private static TestCluster cluster;
@@ -109,6 +111,32 @@ class ManualTest {
                         .map(heading -> anchor(heading.group(1)))
                         .contains(link.group(2));
             }
+        }
+    }
+
+    @Test
+    void theIndexesListEveryPage() throws IOException {
+        List<Path> listed = new ArrayList<>();
+        for (String name : List.of("README.md", "docs/internals/README.md")) {
+            Path index = ROOT.resolve(name);
+            for (MatchResult link : find(LINK, index)) {
+                listed.add(index.resolveSibling(link.group(1)).normalize());
+            }
+        }
+        assertThat(pages()).isSubsetOf(listed);
+    }
+
+    @Test
+    void sqlAndTheManualNameTheReleaseOfThePom() throws Exception {
+        String release = find(VERSION, ROOT.resolve("pom.xml")).getFirst().group(1);
+        try (Connection connection = cluster.connect();
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT version()")) {
+            assertThat(rows.next()).isTrue();
+            assertThat(rows.getString(1)).contains("(Quorate " + release + ")");
+        }
+        for (String file : List.of("CHANGELOG.md", "docs/install.md", "docs/embedded.md", "examples/junit/pom.xml")) {
+            assertThat(ROOT.resolve(file)).content().contains(release);
         }
     }
 
