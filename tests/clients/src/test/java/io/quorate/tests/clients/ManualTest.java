@@ -135,7 +135,12 @@ class ManualTest {
             assertThat(rows.next()).isTrue();
             assertThat(rows.getString(1)).contains("(Quorate " + release + ")");
         }
-        for (String file : List.of("CHANGELOG.md", "docs/install.md", "docs/embedded.md", "examples/junit/pom.xml")) {
+        for (String file :
+                List.of(
+                        "CHANGELOG.md",
+                        "docs/install.md",
+                        "docs/embedded.md",
+                        "examples/junit/pom.xml")) {
             assertThat(ROOT.resolve(file)).content().contains(release);
         }
     }
