@@ -74,6 +74,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has replicas with a corrupt log"
           description: "Check its disk, and keep the other nodes up."
+      - alert: QuorateReplicasDiffer
+        expr: increase(quorate_region_replica_mismatches_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} found replicas with different data"
+          description: "The cluster events name the region. Run ADMIN CHECK REPLICAS, and check the bad node's disk and memory."
       - alert: QuorateWriteStalls
         expr: increase(quorate_region_write_stalls_total[10m]) > 0
         for: 15m

@@ -94,6 +94,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final SweepLoop sweepLoop;
     private final ReclaimLoop reclaimLoop;
     private final EngineMonitor monitor;
+    private final ClosedRecorder recorder;
     private final TimestampCloser closer;
     private final StoreMaintenance maintenance;
     private final WriteThrottle throttle;
@@ -173,7 +174,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         groups.requests(),
                         new DeferredProposals(env),
                         new AtomicLong());
-        closer = new TimestampCloser(context, replicas);
+        recorder = new ClosedRecorder(env, groups);
+        closer = new TimestampCloser(context, replicas, recorder);
         maintenance = new StoreMaintenance(env, groups, engine, replicas, this::resignAndDrop);
     }
 
@@ -244,7 +246,6 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 WriteThrottle.ANNOUNCE_NANOS,
                 () -> throttle.announce(management.nodes()));
         repeat("region-close", TimestampCloser.ROUND_NANOS, closer::round);
-        ClosedRecorder recorder = new ClosedRecorder(env, groups, replicas.values());
         managers.add(
                 Periodic.startSyncing(
                                 env,

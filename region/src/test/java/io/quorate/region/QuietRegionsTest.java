@@ -4,16 +4,19 @@ import static io.quorate.region.testing.RegionCluster.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Disk;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.placement.LocalGroup;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.closed.ClosedRanges;
 import io.quorate.region.codec.CloseRequest;
 import io.quorate.region.codec.CloseRequest.Cursor;
 import io.quorate.region.codec.CloseRequest.Reply;
@@ -21,6 +24,8 @@ import io.quorate.region.route.RegionServices;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.LinkQuality;
 import io.quorate.tso.api.Timestamp;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,6 +61,45 @@ class QuietRegionsTest extends ReshapedStores {
             assertThat(cluster.node(node).store().staleSnapshot().timestamp())
                     .isGreaterThan(before);
         }
+    }
+
+    @Test
+    void closedTimestampsAreSavedOnlyAfterAChange() throws IOException {
+        twoRegions();
+        run(5);
+        Disk disk = cluster.world().machine(THREE).env().disk();
+        ClosedRanges idle = saved(disk);
+        assertThat(idle.byStart()).as("quiet neighbours are one range").hasSize(1);
+        run(12);
+        assertThat(saved(disk)).isEqualTo(idle);
+
+        commit("x", "new");
+        Timestamp after = cluster.oracle().next();
+        run(4);
+        ClosedRanges changed = saved(disk);
+        assertThat(changed.lowestIn(KeyRange.ALL))
+                .isGreaterThan(Timestamp.of(after.millis() - 1, 0));
+
+        cluster.world()
+                .machine(THREE)
+                .disk()
+                .flipBit("raft/closed-" + changed.sequence() % 2, 12, 0);
+        assertThat(saved(disk).sequence())
+                .as("after a torn write")
+                .isEqualTo(changed.sequence() - 1);
+    }
+
+    private ClosedRanges saved(Disk disk) {
+        return cluster.world()
+                .call(
+                        cluster.world().machine(THREE).env(),
+                        () -> {
+                            try {
+                                return ClosedRanges.read(disk);
+                            } catch (IOException e) {
+                                throw new UncheckedIOException(e);
+                            }
+                        });
     }
 
     @Test

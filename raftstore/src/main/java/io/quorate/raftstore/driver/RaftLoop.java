@@ -54,6 +54,10 @@ public final class RaftLoop {
     private final Set<Replica> unrecorded = new LinkedHashSet<>();
 
     private final List<Promise<Boolean>> commitsAsked = new ArrayList<>();
+
+    /// Until this tick they wait for a write to share, so that no commit queues behind a sync of their own.
+    private long commitsDueTick;
+
     private final Mail outgoing = new Mail();
     private final AppendPacer pacer = new AppendPacer(outgoing);
     private long ticks;
@@ -249,7 +253,10 @@ public final class RaftLoop {
             case LoopEvent.ProgressAsked asked ->
                     asked.promise()
                             .complete(replicas.values().stream().map(Replica::progress).toList());
-            case LoopEvent.CommitsAsked asked -> commitsAsked.add(asked.durable());
+            case LoopEvent.CommitsAsked asked -> {
+                commitsAsked.add(asked.durable());
+                commitsDueTick = ticks + 2;
+            }
             case LoopEvent.Stop _ -> stopping = true;
         }
     }
@@ -327,7 +334,8 @@ public final class RaftLoop {
             }
         }
         dirty.clear();
-        if (!commitsAsked.isEmpty()) {
+        if (!commitsAsked.isEmpty()
+                && (unrecorded.isEmpty() || !task.batch().isEmpty() || ticks >= commitsDueTick)) {
             recordCommits(task);
         }
         pacer.endRound(nowNanos);
@@ -349,6 +357,7 @@ public final class RaftLoop {
     /// Nobody who waits is left without an answer: whoever posts after this sees `stopped`.
     private void closeAll() {
         stopped = true;
+        commitsAsked.forEach(durable -> durable.complete(false));
         List<LoopEvent> late = new ArrayList<>();
         while (mailbox.drain(env, late, EVENTS_MAX, 0) > 0) {
             for (LoopEvent event : late) {

@@ -7,6 +7,7 @@ import io.quorate.common.env.Parallel;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StaleSnapshot;
@@ -48,6 +49,11 @@ public final class TimestampCloser {
     private final TimestampOracle oracle;
     private final Map<RegionId, RegionReplica> replicas;
     private final GroupFeed.Reader changes;
+    private final ClosedRecorder recorder;
+    private final QuietKeys quietKeys = new QuietKeys();
+
+    /// Whether a replica was closed by a read index, as one is after each change, since the recorder's last round.
+    private volatile boolean hasNews;
 
     /// The replicas that are not quiet.
     private final Map<RegionId, RegionReplica> awake = new ConcurrentSkipListMap<>();
@@ -56,6 +62,7 @@ public final class TimestampCloser {
     private final Map<NodeId, Leader> leaders = new TreeMap<>();
 
     private @Nullable Drawn previous;
+    private boolean isPreviousRecorded;
 
     private volatile @Nullable Drawn offered;
 
@@ -79,7 +86,11 @@ public final class TimestampCloser {
     }
 
     /// @param replicas a live view
-    public TimestampCloser(ReplicaContext context, Map<RegionId, RegionReplica> replicas) {
+    public TimestampCloser(
+            ReplicaContext context,
+            Map<RegionId, RegionReplica> replicas,
+            ClosedRecorder recorder) {
+        this.recorder = recorder;
         env = context.env();
         oracle = context.oracle();
         changes = context.changes().reader();
@@ -119,6 +130,10 @@ public final class TimestampCloser {
             now = new Drawn(oracle.next(), askedNanos);
         } catch (QuorateException unreachable) {
             log.debug("no timestamp to close why={}", unreachable.message());
+            // If this is the loss of a majority, the plan of a recovery can name the last contact.
+            if (previous != null && !isPreviousRecorded) {
+                offerToRecorder(previous.timestamp());
+            }
             return;
         }
         leaders.values().removeIf(leader -> leader.quiet.isEmpty());
@@ -129,7 +144,8 @@ public final class TimestampCloser {
                 leaders.computeIfAbsent(node, _ -> new Leader()).unasked.add(replica);
             }
         }
-        // A replica is in the lists of one leader at most, so the calls share no state but `awake`.
+        // A replica is in the lists of one leader at most, so the calls share only `awake` and
+        // `quietKeys`.
         Parallel.map(
                 env,
                 "region-close",
@@ -143,6 +159,17 @@ public final class TimestampCloser {
             offered = candidate;
         }
         previous = now;
+        isPreviousRecorded = false;
+        if (hasNews || recorder.isDue()) {
+            offerToRecorder(now.timestamp());
+        }
+    }
+
+    private void offerToRecorder(Timestamp closed) {
+        hasNews = false;
+        isPreviousRecorded = true;
+        recorder.offer(
+                new ClosedRecorder.Round(closed, quietKeys.ranges(), List.copyOf(awake.values())));
     }
 
     private static boolean isFilled(RegionReplica replica) {
@@ -157,9 +184,9 @@ public final class TimestampCloser {
             while (page.size() < REGIONS_PER_CALL && !leader.unasked.isEmpty()) {
                 page.add(leader.unasked.removeFirst());
             }
+            List<RegionDescriptor> asked = page.stream().map(RegionReplica::descriptor).toList();
             List<RegionHeader> headers =
-                    page.stream()
-                            .map(RegionReplica::descriptor)
+                    asked.stream()
                             .map(region -> new RegionHeader(region.id(), region.epoch()))
                             .toList();
             CloseRequest request = new CloseRequest(timestamp, leader.cursor, headers);
@@ -170,7 +197,7 @@ public final class TimestampCloser {
             }
             advance(leader, reply, timestamp);
             for (int i = 0; i < page.size(); i++) {
-                take(leader, page.get(i), reply.answers().get(i));
+                take(leader, page.get(i), asked.get(i), reply.answers().get(i));
             }
         } while (!leader.unasked.isEmpty());
         return true;
@@ -189,13 +216,15 @@ public final class TimestampCloser {
         leader.closed = timestamp;
     }
 
-    private void take(Leader leader, RegionReplica replica, Answer answer) {
+    private void take(Leader leader, RegionReplica replica, RegionDescriptor asked, Answer answer) {
         if (answer.index() > 0) {
+            hasNews = true;
             replica.closed().closeAt(leader.closed, answer.index());
         }
         if (answer.isQuiet() && replica.closed().follow(leader, answer.index())) {
             RegionId id = replica.descriptor().id();
             leader.quiet.put(id, replica);
+            quietKeys.add(id, asked.range());
             awake.remove(id);
         }
     }
@@ -205,6 +234,7 @@ public final class TimestampCloser {
         RegionReplica replica = leader.quiet.remove(id);
         if (replica != null) {
             replica.closed().unfollow();
+            quietKeys.remove(id);
             awake.put(id, replica);
         }
         return replica;

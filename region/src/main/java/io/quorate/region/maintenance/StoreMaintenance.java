@@ -16,6 +16,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.internal.maintenance.MaintenanceRequest;
 import io.quorate.region.internal.maintenance.MaintenanceRequest.Reply;
 import io.quorate.region.internal.maintenance.MaintenanceRequest.Reply.Status;
+import io.quorate.region.internal.maintenance.ReplicaCheck;
 import io.quorate.region.mvcc.FamilyRanges;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.RegionReplica.Checkpoint;
@@ -73,6 +74,8 @@ public final class StoreMaintenance {
         this.engine = engine;
         this.replicas = replicas;
         this.drop = drop;
+        // An alert on its increase needs a sample from before the first mismatch.
+        env.metrics().counter(ReplicaCheck.MISMATCHES);
     }
 
     public Reply handle(MaintenanceRequest request) {

@@ -15,6 +15,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.internal.recovery.RegionRecovery;
 import io.quorate.region.internal.recovery.SurvivingStore;
+import io.quorate.sql.internal.recovery.BrokenHistory;
 import io.quorate.sql.internal.recovery.KeyNames;
 import io.quorate.tso.internal.recovery.OracleRecovery;
 import java.io.Closeable;
@@ -61,7 +62,9 @@ public final class Recovery implements Closeable {
                 StorageEngine engine = survivor.engineCopy().get();
                 opened.push(engine);
                 oracle.add(survivor.env(), log);
-                stores.add(new SurvivingStore(survivor.env(), log, engine));
+                SurvivingStore store = new SurvivingStore(survivor.env(), log, engine);
+                opened.push(store);
+                stores.add(store);
             }
             maps.addAll(oracle.maps());
             oldMap = Collections.max(maps, Comparator.comparingLong(ClusterMap::revision));
@@ -116,7 +119,12 @@ public final class Recovery implements Closeable {
             NodeDirectory.store(survivor.env().disk(), survivor.env().node(), journal.map());
         }
         try (StorageEngine data = engine.get()) {
-            regions.copyInto(data, target.node(), journal.firstId(), progress);
+            regions.copyInto(
+                    data,
+                    target.node(),
+                    journal.firstId(),
+                    BrokenHistory.changes(regions::read),
+                    progress);
         }
         oracle.write(
                 target, journal.map(), journal.firstId() + regions.regionCount(), regions.newest());

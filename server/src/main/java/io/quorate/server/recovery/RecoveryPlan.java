@@ -81,6 +81,8 @@ public record RecoveryPlan(
                                             ? "no table"
                                             : escape(String.join(", ", tables))));
         }
+        lines.add(
+                "Replication slots become invalid. Incremental and scheduled backups fail until a full one is taken by hand.");
         counts.forEach((fate, tables) -> {
             lines.add(headingOf(fate));
             tables.forEach(

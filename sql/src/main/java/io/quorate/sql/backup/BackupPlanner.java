@@ -44,7 +44,7 @@ record BackupPlanner(
                                                 ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                                                 "this cluster does not know the previous backup")
                                         .withHint(
-                                                "It was taken from another cluster, before a restore, or too long ago. Take a full backup.");
+                                                "It was taken from another cluster, before a restore or a recovery, or too long ago. Take a full backup.");
                             }
                             Timestamp now = transaction.start();
                             Hold.forgetOld(transaction);

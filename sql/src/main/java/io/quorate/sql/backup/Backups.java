@@ -80,9 +80,17 @@ public final class Backups implements BackupService {
 
     @Override
     public void hold(Point point, long millis) {
-        own.run(transaction ->
-                new Hold(point.backup(), point.at(), transaction.start().millis() + millis)
-                        .write(transaction));
+        own.run(transaction -> {
+            // A backup that retried through a recovery has read parts of two histories.
+            if (Hold.read(transaction, point.backup()) == null) {
+                throw new QuorateException(
+                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "this backup did not begin on this cluster")
+                        .withHint("The cluster was recovered or replaced. Take a full backup.");
+            }
+            new Hold(point.backup(), point.at(), transaction.start().millis() + millis)
+                    .write(transaction);
+        });
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Parallel;
+import io.quorate.common.event.Events;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionDescriptor;
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
 /// Compares the replicas of a region as of one entry of its log. A replica is rebuilt only if it differs twice in a row
 /// from a majority of all replicas, and only one in a check.
 public final class ReplicaCheck {
+    public static final String MISMATCHES = "quorate_region_replica_mismatches_total";
+
     private static final Logger log = LoggerFactory.getLogger(ReplicaCheck.class);
     private static final long CALL_NANOS = 5_000_000_000L;
 
@@ -110,7 +113,8 @@ public final class ReplicaCheck {
 
     private Result mismatch(RegionLocation location, SortedMap<NodeId, ByteSlice> first) {
         RegionDescriptor region = location.region();
-        env.metrics().counter("quorate_region_replica_mismatches_total").increment();
+        env.metrics().counter(MISMATCHES).increment();
+        Events.warning(env, "storage", "the replicas of region " + region.id().value() + " differ");
         log.error("replicas differ region={} checksums={}", region.id(), first);
         List<NodeId> outvoted = outvoted(region, first);
         SortedMap<NodeId, ByteSlice> second = outvoted.isEmpty() ? null : checksums(location);

@@ -33,7 +33,7 @@ record Piece(KeyRange range, @Nullable Source source, Timestamp complete) {
                     .thenComparingLong(Replayed::term)
                     .thenComparingLong(Replayed::index);
 
-    record Source(SurvivingStore store, Replayed replica) {}
+    record Source(SurvivingStore store, Replayed replica, EngineSnapshot data) {}
 
     /// Covers all keys, in order.
     static List<Piece> choose(List<SurvivingStore> stores) {
@@ -65,9 +65,7 @@ record Piece(KeyRange range, @Nullable Source source, Timestamp complete) {
     void forEach(Family family, KeyRange within, BiConsumer<ByteSlice, ByteSlice> visitor) {
         KeyRange common = range.intersect(within);
         if (source != null && !common.isEmpty()) {
-            try (EngineSnapshot snapshot = source.store.engine().snapshot()) {
-                FamilyRanges.forEach(snapshot, family, common, visitor);
-            }
+            FamilyRanges.forEach(source.data, family, common, visitor);
         }
     }
 
@@ -85,12 +83,27 @@ record Piece(KeyRange range, @Nullable Source source, Timestamp complete) {
                 });
     }
 
+    /// Whether a transaction has prewritten the key, or has its record at that timestamp.
+    boolean hasChange(ByteSlice key, Timestamp start, @Nullable Timestamp commit) {
+        if (source == null) {
+            return false;
+        }
+        if (commit != null
+                && source.data.get(Family.WRITE, VersionKey.encode(key, commit)) != null) {
+            return true;
+        }
+        ByteSlice locks = source.data.get(Family.LOCK, key);
+        return locks != null
+                && LockRecord.decodeAll(locks).stream()
+                        .anyMatch(lock -> !lock.isPessimistic() && lock.start().equals(start));
+    }
+
     /// What a PUT wrote.
     ByteSlice valueOf(ByteSlice key, Timestamp start, @Nullable ByteSlice shortValue) {
         ByteSlice value =
                 shortValue != null || source == null
                         ? shortValue
-                        : source.store.engine().get(Family.DEFAULT, VersionKey.encode(key, start));
+                        : source.data.get(Family.DEFAULT, VersionKey.encode(key, start));
         if (value == null) {
             throw new QuorateException(
                     ErrorCode.DATA_CORRUPTED, "the value of the key " + key + " is missing");
@@ -108,7 +121,7 @@ record Piece(KeyRange range, @Nullable Source source, Timestamp complete) {
                 continue;
             }
             if (best == null || AGE.compare(replica, best.replica) > 0) {
-                best = new Source(store, replica);
+                best = new Source(store, replica, store.data());
             }
             if (replica.isIntact()) {
                 complete = Timestamp.max(complete, store.closed().lowestIn(range));

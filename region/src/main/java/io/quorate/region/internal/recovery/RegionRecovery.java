@@ -1,6 +1,7 @@
 package io.quorate.region.internal.recovery;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.RegionStore;
@@ -21,19 +22,24 @@ import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.WriteRecord;
 import io.quorate.region.replica.RegionRecords;
 import io.quorate.region.replica.RegionReplay;
+import io.quorate.region.replica.RegionReplay.Replayed;
 import io.quorate.tso.api.Timestamp;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// Chooses the data of a recovered cluster, and copies it. The same stores always give the same result.
 ///
@@ -46,6 +52,10 @@ public final class RegionRecovery {
     private static final long FLUSH_BYTES = 64 << 20;
 
     private final List<Piece> pieces;
+
+    /// With a cut: the pieces after the entries that are not known to be committed, where there are any. They are only listed.
+    private final List<Piece> tails;
+
     private final Mode mode;
     private final Timestamp complete;
     private final Timestamp cut;
@@ -86,10 +96,15 @@ public final class RegionRecovery {
                         .orElse(Timestamp.ZERO);
         mode = modeFor(committed, complete, keepsLatest);
         cut = mode == Mode.CUT ? complete : Timestamp.MAX;
-        if (mode != Mode.CUT) {
-            stores.forEach(SurvivingStore::applyTails);
-        }
-        pieces = Piece.choose(stores);
+        stores.forEach(SurvivingStore::applyTails);
+        List<Piece> latest = Piece.choose(stores);
+        pieces = mode == Mode.CUT ? committed : latest;
+        Set<Replayed> kept = sources(pieces).map(Piece.Source::replica).collect(Collectors.toSet());
+        tails =
+                latest.stream()
+                        .filter(piece ->
+                                piece.source() != null && !kept.contains(piece.source().replica()))
+                        .toList();
         newestRecords = new Timestamp[pieces.size()];
         survey();
     }
@@ -103,7 +118,7 @@ public final class RegionRecovery {
         return complete;
     }
 
-    /// The newest timestamp in the surviving data, discarded versions and locks included.
+    /// Just after the surviving data, discarded versions and locks included. The recovery commits its own changes at it.
     public Timestamp newest() {
         return newest;
     }
@@ -235,14 +250,71 @@ public final class RegionRecovery {
                                 }
                             });
         }
+        TreeMap<ByteSlice, Piece> byStart = new TreeMap<>();
+        pieces.forEach(piece -> byStart.put(piece.range().start(), piece));
+        for (Piece tail : tails) {
+            forEachLateChange(
+                    tail,
+                    change -> {
+                        Piece kept =
+                                Check.present(
+                                                byStart.floorEntry(change.key()),
+                                                "all keys are covered")
+                                        .getValue();
+                        if (!kept.hasChange(change.key(), change.start(), change.commit())) {
+                            listener.accept(change);
+                        }
+                    });
+        }
+    }
+
+    /// A follower learns of a commit after its client, so the last acknowledged ones are usually in the tails.
+    private void forEachLateChange(Piece tail, Consumer<KeyChange> listener) {
+        tail.forEach(
+                Family.WRITE,
+                KeyRange.ALL,
+                (key, value) -> {
+                    Timestamp at = VersionKey.timestamp(key);
+                    if (at.isAfter(cut)) {
+                        WriteRecord record = WriteRecord.decode(value);
+                        if (record.changesValue()) {
+                            listener.accept(
+                                    new KeyChange(
+                                            VersionKey.userKey(key),
+                                            record.kind() == WriteRecord.Kind.DELETE,
+                                            record.start(),
+                                            at,
+                                            Fate.DISCARDED));
+                        }
+                    }
+                });
+        tail.forEachLock(
+                KeyRange.ALL,
+                (key, lock) -> {
+                    if (lock.kind() != LockKind.LOCK) {
+                        listener.accept(
+                                new KeyChange(
+                                        key,
+                                        lock.kind() == LockKind.DELETE,
+                                        lock.start(),
+                                        null,
+                                        Fate.ROLLED_BACK));
+                    }
+                });
     }
 
     /// Fills the engine of the new cluster's only node, durably. Regions that an interrupted call has finished are
     /// skipped, and writing the rest again changes nothing.
     ///
     /// @param firstId the regions get this id and the following ones, [#regionCount] at most
+    /// @param changes committed after all other versions; an empty value deletes its key
     /// @param progress told how many regions are done
-    public void copyInto(StorageEngine target, NodeId node, long firstId, IntConsumer progress) {
+    public void copyInto(
+            StorageEngine target,
+            NodeId node,
+            long firstId,
+            SortedMap<ByteSlice, Optional<ByteSlice>> changes,
+            IntConsumer progress) {
         Retention retention = retention(pieces);
         long unflushedBytes = 0;
         for (int place = 0; place < pieces.size(); place++) {
@@ -253,6 +325,11 @@ public final class RegionRecovery {
                 copy.run();
                 Piece.Source source = piece.source();
                 EngineBatch records = new EngineBatch();
+                changes.forEach((key, value) -> {
+                    if (piece.range().contains(key)) {
+                        putLastVersion(records, key, value.orElse(null));
+                    }
+                });
                 RegionReplay.putRecovered(
                         records,
                         new RegionDescriptor(
@@ -276,6 +353,18 @@ public final class RegionRecovery {
             }
             progress.accept(place + 1);
         }
+    }
+
+    private void putLastVersion(EngineBatch batch, ByteSlice key, @Nullable ByteSlice value) {
+        Timestamp start = new Timestamp(newest.value() - 2);
+        if (value != null) {
+            batch.put(Family.DEFAULT, VersionKey.encode(key, start), value);
+        }
+        WriteRecord.Kind kind = value == null ? WriteRecord.Kind.DELETE : WriteRecord.Kind.PUT;
+        batch.put(
+                Family.WRITE,
+                VersionKey.encode(key, newest),
+                new WriteRecord(kind, start, false, null).encode());
     }
 
     private static Mode modeFor(List<Piece> pieces, Timestamp complete, boolean keepsLatest) {
@@ -320,6 +409,7 @@ public final class RegionRecovery {
         for (int place = 0; place < pieces.size(); place++) {
             survey(place);
         }
+        newest = Timestamp.of(newest.millis() + 1, 2);
     }
 
     private void survey(int place) {

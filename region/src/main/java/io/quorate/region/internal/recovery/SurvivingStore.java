@@ -4,23 +4,28 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.internal.recovery.StoredLog;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.closed.ClosedRanges;
 import io.quorate.region.replica.RegionReplay;
 import io.quorate.region.replica.RegionReplay.Replayed;
+import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The regions of a node that is not running, with its log applied to a copy of its engine.
-public final class SurvivingStore {
+public final class SurvivingStore implements Closeable {
     private final NodeId node;
     private final StorageEngine engine;
     private final RegionReplay replay;
     private final ClosedRanges closed;
     private final TreeMap<ByteSlice, Replayed> byStart = new TreeMap<>();
+    private final List<EngineSnapshot> snapshots = new ArrayList<>();
 
     /// @param engine a copy, which this changes
     public SurvivingStore(Env env, StoredLog log, StorageEngine engine) throws IOException {
@@ -30,6 +35,17 @@ public final class SurvivingStore {
         replay = new RegionReplay(env, log, engine);
         replay.applyCommitted();
         index();
+    }
+
+    @Override
+    public void close() {
+        snapshots.forEach(EngineSnapshot::close);
+        snapshots.clear();
+    }
+
+    /// The data of the current [#replicas]. It stays readable after [#applyTails].
+    EngineSnapshot data() {
+        return snapshots.getLast();
     }
 
     void applyTails() {
@@ -64,5 +80,6 @@ public final class SurvivingStore {
         byStart.clear();
         replay.replicas()
                 .forEach(replica -> byStart.put(replica.region().range().start(), replica));
+        snapshots.add(engine.snapshot());
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A replication slot. Its positions are [Lsn]s.
 ///
 /// @param id tells it from other slots that had its name
-/// @param keepMillis how old its oldest unconfirmed change may get
+/// @param keepMillis how old its oldest unconfirmed change may get; 0 if a recovery invalidated it
 /// @param confirmed the consumer has every transaction whose commit position is below this one
 /// @param sent how far its last stream had come when that was stored
 /// @param emptyUntil nothing is logged between `confirmed` and this position
@@ -71,9 +71,11 @@ public record Slot(
                             ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
                             "can no longer get changes from replication slot \"" + name + "\"")
                     .withDetail(
-                            "This slot has been invalidated because a change stayed unconfirmed for longer than its max_slot_keep_time of "
-                                    + keepMillis / 1_000
-                                    + " s.")
+                            keepMillis == 0
+                                    ? "This slot has been invalidated because the cluster was recovered after a lost majority."
+                                    : "This slot has been invalidated because a change stayed unconfirmed for longer than its max_slot_keep_time of "
+                                            + keepMillis / 1_000
+                                            + " s.")
                     .withHint("Drop the slot, create it again, and copy the tables anew.");
         }
         return this;
@@ -82,6 +84,11 @@ public record Slot(
     public Slot in(State next) {
         return new Slot(
                 name, id, database, isTemporary, keepMillis, next, confirmed, sent, emptyUntil);
+    }
+
+    Slot lostInRecovery() {
+        return new Slot(
+                name, id, database, isTemporary, 0, State.LOST, confirmed, sent, emptyUntil);
     }
 
     /// A confirmation is never taken back.

@@ -25,6 +25,7 @@ public record SlotStore(TransactionManager transactions) {
     public static final int SLOTS_MAX = 64;
 
     private static final ByteSlice PREFIX = ByteSlice.utf8("f");
+    public static final KeyRange ROWS = KeyRange.prefix(PREFIX);
     private static final int TRIES = 16;
 
     private static final TransactionOptions OPTIONS =
@@ -103,6 +104,12 @@ public record SlotStore(TransactionManager transactions) {
                 .anyMatch(slot -> slot.database() == database && slot.state() != Slot.State.LOST);
     }
 
+    /// What a slot's row becomes when the cluster is recovered: its consumer may be ahead of the data. Empty to delete it.
+    public static Optional<ByteSlice> afterRecovery(ByteSlice row) {
+        Slot slot = Slot.decode(row);
+        return slot.needsSession() ? Optional.empty() : Optional.of(slot.lostInRecovery().encode());
+    }
+
     public static QuorateException missing(String name) {
         return new QuorateException(
                 ErrorCode.UNDEFINED_OBJECT, "replication slot \"" + name + "\" does not exist");
@@ -115,7 +122,7 @@ public record SlotStore(TransactionManager transactions) {
 
     private static List<Slot> all(Transaction transaction) {
         List<Slot> slots = new ArrayList<>();
-        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(PREFIX), false, 0)) {
+        try (Transaction.RowCursor rows = transaction.scan(ROWS, false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 slots.add(Slot.decode(row.value()));
             }

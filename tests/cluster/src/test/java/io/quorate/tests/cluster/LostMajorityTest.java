@@ -71,9 +71,14 @@ final class LostMajorityTest {
                         }
                         throw new SQLException(acknowledged.size() + " transfers", lastError);
                     });
+            // From here on every commit needs the survivor, so no loss may go unlisted.
+            nodes.kill(0);
+            Instant alone = Instant.now().plusSeconds(6);
+            Await.until(
+                    "two nodes commit",
+                    () -> acknowledged.values().stream().anyMatch(alone::isBefore));
             lastTimestamp = Sql.longs(url, "SELECT txid_current()").getFirst();
             destroyed = Instant.now();
-            nodes.kill(0);
             nodes.kill(1);
             areDestroyed = true;
 
@@ -125,8 +130,10 @@ final class LostMajorityTest {
                                 .matcher(line);
                 if (dropped.find()) {
                     assertThat(ledger).doesNotContain(Long.valueOf(dropped.group(2)));
+                    acknowledged.remove(Long.valueOf(dropped.group(2)));
                 }
             }
+            assertThat(acknowledged).as("neither kept nor listed").isEmpty();
             Sql.execute(
                     url, "INSERT INTO ledger (id, debit, credit, note) VALUES (-1, 0, 0, 'later')");
             Sql.execute(url, "ADMIN COMPACT");

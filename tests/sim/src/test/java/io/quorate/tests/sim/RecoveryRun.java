@@ -23,6 +23,7 @@ import io.quorate.sim.Faults;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.recovery.TableChecks;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.GarbageConfig;
@@ -35,7 +36,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +118,7 @@ final class RecoveryRun implements AutoCloseable {
     /// @param lags whether a survivor first misses the entries of one leader, so that its regions end at different times
     void destroy(int surviving, boolean lags) {
         List<NodeId> lost = new ArrayList<>(Cluster.NODES);
+        lost.removeAll(survivors);
         while (survivors.size() < surviving) {
             survivors.add(lost.remove(random.nextInt(lost.size())));
         }
@@ -132,6 +136,29 @@ final class RecoveryRun implements AutoCloseable {
         world.network().heal();
         cluster.addSpare(NEW);
         world.runFor(Duration.ofMillis(random.between(0, 2_000)));
+    }
+
+    /// Stops one node for good, so that the two others have every later commit.
+    void loseOneEarly() {
+        NodeId lost = Cluster.NODES.getLast();
+        survivors.add(Cluster.NODES.get(random.nextInt(2)));
+        stop(lost);
+        world.runFor(Duration.ofSeconds(8));
+    }
+
+    /// Each acknowledged transfer is kept or listed.
+    void judgeList(Told told) {
+        Cluster.Node node = cluster.node(NEW);
+        Set<String> known =
+                new TreeSet<>(
+                        world.call(node.env(), () -> client(node, "listing").ledger()).keySet());
+        told.changes()
+                .forEach(change -> known.add(change.split("\t", -1)[2].replace("ledger/", "")));
+        assertThat(known).as("%s", told.plan()).containsAll(acknowledged.keySet());
+    }
+
+    <T> T onSql(NodeId node, Function<QuorateSql, T> call) {
+        return world.call(cluster.node(node).env(), () -> call.apply(engines.of(node)));
     }
 
     /// Removes the replica of a key from the first survivor, as if it had never had one.

@@ -2,10 +2,13 @@ package io.quorate.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
 import io.quorate.region.internal.recovery.RegionRecovery.Mode;
 import io.quorate.sim.FaultPlan;
+import io.quorate.sql.api.BackupService.Point;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -26,6 +29,58 @@ final class RecoverySimTest {
         assertThat(2 * Collections.frequency(modes, Mode.CUT))
                 .as("%s", modes)
                 .isGreaterThanOrEqualTo(modes.size());
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void eachAcknowledgedCommitThatReachedTheSurvivorIsKeptOrListed() {
+        new SeedRunner(
+                        "RecoverySimTest#eachAcknowledgedCommitThatReachedTheSurvivorIsKeptOrListed",
+                        30)
+                .run(seed -> {
+                    try (RecoveryRun run = new RecoveryRun(seed)) {
+                        run.work(QUIET);
+                        run.loseOneEarly();
+                        run.destroy(1, false);
+                        RecoveryRun.Told told = run.recover(false);
+                        run.start();
+                        run.judge(told);
+                        run.judgeList(told);
+                    }
+                });
+    }
+
+    @Test
+    void slotsAndBackupsDoNotGoOnAfterARecovery() {
+        NodeId old = Cluster.NODES.getFirst();
+        NodeId recovered = new NodeId(4);
+        try (RecoveryRun run = new RecoveryRun(0)) {
+            run.sql(old, "SELECT pg_create_logical_replication_slot('s', 'pgoutput')");
+            Point backup =
+                    new Point(
+                            7,
+                            run.onSql(old, sql -> sql.backupService().begin(7, null, 3_600_000))
+                                    .at());
+            run.runFor(Duration.ofSeconds(3));
+            run.destroy(1, false);
+            run.recover(false);
+            run.start();
+            assertThat(run.sql(recovered, "SELECT wal_status FROM pg_replication_slots"))
+                    .map(row -> row[0])
+                    .containsExactly("lost");
+            Throwable incremental =
+                    run.onSql(
+                            recovered,
+                            sql ->
+                                    catchThrowable(
+                                            () -> sql.backupService().begin(8, backup, 1_000)));
+            assertThat(incremental).hasMessageContaining("does not know the previous backup");
+            Throwable finish =
+                    run.onSql(
+                            recovered,
+                            sql -> catchThrowable(() -> sql.backupService().hold(backup, 1_000)));
+            assertThat(finish).hasMessageContaining("did not begin on this cluster");
+        }
     }
 
     /// Shows that the cut is needed, and that the judge would notice its absence.
@@ -71,6 +126,7 @@ final class RecoverySimTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void withoutTheCatalogNothingIsRecovered() {
         try (RecoveryRun run = new RecoveryRun(0)) {
             run.runFor(Duration.ofSeconds(11));

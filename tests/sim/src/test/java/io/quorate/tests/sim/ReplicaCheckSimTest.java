@@ -80,6 +80,10 @@ final class ReplicaCheckSimTest {
         dropFirst(SECOND, Family.DEFAULT);
         world.machine(new NodeId(3)).kill();
         assertThat(sql(CHECK)).containsExactly("inconsistent [1, 2]");
+        assertThat(
+                        sql(
+                                "SELECT 0, severity, kind FROM quorate_internal.events WHERE message LIKE 'the replicas of region % differ'"))
+                .containsExactly("warning storage");
         assertThat(cluster.everCounted("quorate_region_replica_rebuilds_total")).isZero();
         assertThat(sql("ADMIN COMPACT")).containsExactly("57P03");
     }
@@ -139,7 +143,7 @@ final class ReplicaCheckSimTest {
         assertThat(sql("ADMIN CHECK REPLICAS")).containsExactly("0A000");
         assertThat(sql("ADMIN COMPACT")).containsExactly("0A000");
         world.runFor(Duration.ofSeconds(3));
-        assertThat(world.machine(FIRST).env().disk().exists("raft/closed")).isFalse();
+        assertThat(world.machine(FIRST).env().disk().exists("raft/closed-1")).isFalse();
     }
 
     private void open() {
