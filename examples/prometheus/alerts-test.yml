@@ -34,3 +34,19 @@ tests:
             exp_annotations:
               summary: n1 has 10% of its disk left
               description: Add space or nodes. Delete nothing in the data directory.
+
+  - name: hourly backups that stop succeeding
+    interval: 1m
+    input_series:
+      - {series: 'quorate_server_backup_age_seconds{job="quorate", instance="n1"}', values: 0+60x140}
+      - {series: 'quorate_server_backup_interval_seconds{job="quorate", instance="n1"}', values: 3600x140}
+    alert_rule_test:
+      - eval_time: 125m
+        alertname: QuorateBackupOverdue
+      - eval_time: 135m
+        alertname: QuorateBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorate}
+            exp_annotations:
+              summary: No scheduled backup has succeeded for 2h 15m 0s
+              description: The nodes' logs have the reason.

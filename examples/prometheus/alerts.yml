@@ -94,6 +94,13 @@ groups:
         annotations:
           summary: "The p99 of log syncs on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           description: "Commits wait for this disk."
+      - alert: QuorateBackupOverdue
+        expr: min by (job) (quorate_server_backup_age_seconds) > 2 * max by (job) (quorate_server_backup_interval_seconds)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "No scheduled backup has succeeded for {{ $value | humanizeDuration }}"
+          description: "The nodes' logs have the reason."
       # For a daily schedule. Without a schedule it stays quiet.
       - alert: QuorateBackupOld
         expr: min by (job) (quorate_server_backup_age_seconds) > 26 * 3600

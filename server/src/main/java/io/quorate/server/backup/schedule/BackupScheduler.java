@@ -65,6 +65,10 @@ public final class BackupScheduler implements AutoCloseable {
                 .gauge(
                         "quorate_server_backup_age_seconds",
                         () -> (env.clock().nanos() - lastGoodNanos) / 1_000_000_000);
+        env.metrics()
+                .gauge(
+                        "quorate_server_backup_interval_seconds",
+                        () -> schedule.every().toSeconds());
         loop = env.tasks().start("backup-schedule", () -> closing.run(env, this::poll));
     }
 
