@@ -135,6 +135,14 @@ public record IndexDescriptor(
                 .build();
     }
 
+    /// The index of a deferrable constraint as one that refuses duplicates.
+    public IndexDescriptor asUnique() {
+        return RecordCopy.of(withDeferral(Deferral.NOT_DEFERRABLE))
+                .set(IndexDescriptor::unique)
+                .to(true)
+                .build();
+    }
+
     public IndexDescriptor including(List<Integer> newIncludedIds) {
         return RecordCopy.of(this).set(IndexDescriptor::includedIds).to(newIncludedIds).build();
     }

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.backfill;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
@@ -64,6 +65,14 @@ public final class TableRewrites {
             DdlSession session) {
         new Backfill(session).rewrite(source, from, to, session.conversion(from, to, using));
         to.exclusions().forEach(index -> Backfill.checkExclusion(to, index, session));
+        for (IndexDescriptor index : to.secondary()) {
+            // The index of a deferrable constraint takes duplicates. A unique copy finds them, and
+            // is left to garbage collection.
+            if (index.isDistinct() && !index.unique()) {
+                IndexDescriptor copy = index.asUnique().withStorage(session.newId(), 1);
+                new Backfill(session).index(to, copy, session.hiddenColumns(to));
+            }
+        }
     }
 
     /// The row count, and the statistics of the columns whose values stay the same.

@@ -3,9 +3,12 @@ package io.quorate.sql.ddl.restore;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
@@ -116,6 +119,16 @@ public record History(
         Transaction reader = schemas.begin(true);
         try {
             return !DestroyedStorage.read(reader).isAfter(dropped);
+        } finally {
+            reader.rollback();
+        }
+    }
+
+    /// Where a sequence stands now, with what its owner has logged ahead.
+    SequencePosition storedPositionOf(SequenceDescriptor sequence) {
+        Transaction reader = schemas.begin(true);
+        try {
+            return CounterStore.positionIn(reader::get, sequence);
         } finally {
             reader.rollback();
         }

@@ -30,7 +30,6 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.table.ExclusionChanges;
-import io.quorate.sql.function.Volatility;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.stored.BoundIds;
@@ -235,14 +234,6 @@ final class Prerequisites {
                     || now.typeOid() != counterparts.typeOid(routine.typeOid(), restored)) {
                 throw changed("function", routine.name());
             }
-            if (routine.attributes().volatility() == Volatility.IMMUTABLE
-                    && routine.body() instanceof RoutineDescriptor.Source
-                    && !routine.body().equals(now.body())) {
-                session.warn(
-                        "01000",
-                        "function \"%s\" has another body now; reindex the restored indexes that call it"
-                                .formatted(now.name()));
-            }
             use(routine.oid(), now.oid());
         } else if (isRequired) {
             settled.add(routine.oid());
@@ -271,7 +262,8 @@ final class Prerequisites {
             // logged.
             boolean isSameCounter = source.isOwnPast() && now.counter() == sequence.counter();
             if (!isSameCounter
-                    && RestoredSequences.isBehind(now, source.positionOf(sequence), session)) {
+                    && RestoredSequences.isBehind(
+                            now, session.positionOf(now), source.positionOf(sequence))) {
                 session.warn(
                         "01000",
                         "sequence \"%s\" stands before its old position, and may repeat values of the restored rows"

@@ -44,13 +44,13 @@ final class RestoredSequences {
     }
 
     /// Whether a live sequence has yet to serve values that had been served at the old position.
-    static boolean isBehind(SequenceDescriptor sequence, SequencePosition old, DdlSession session) {
+    static boolean isBehind(
+            SequenceDescriptor sequence, SequencePosition now, SequencePosition old) {
         if (sequence.cycles()
                 || old.value() < sequence.minimum()
                 || old.value() > sequence.maximum()) {
             return false;
         }
-        SequencePosition now = session.positionOf(sequence);
         if (now.value() == old.value()) {
             return old.called() && !now.called();
         }

@@ -9,7 +9,6 @@ import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Hierarchy;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
@@ -98,7 +97,7 @@ final class RowRewind {
         references.forEach(this::validate);
     }
 
-    /// The validated foreign keys from and to the tables, of those that hold rows.
+    /// The foreign keys from and to the tables, of those that hold rows.
     private static List<Schema.Reference> referencesOf(
             Collection<TableDescriptor> tables, Schema live) {
         Map<Long, Schema.Reference> byKey = new TreeMap<>();
@@ -109,9 +108,7 @@ final class RowRewind {
                 live.referencesTo(above).forEach(each -> byKey.put(each.key().oid(), each));
             }
         }
-        return byKey.values().stream()
-                .filter(each -> each.key().validated() && !each.table().isPartitioned())
-                .toList();
+        return byKey.values().stream().filter(each -> !each.table().isPartitioned()).toList();
     }
 
     private void rewind(Request request, History.Snapshot past, Set<Long> done) {
@@ -163,12 +160,6 @@ final class RowRewind {
     }
 
     private void refill(TableDescriptor table, TableDescriptor old, History.Snapshot past) {
-        for (IndexDescriptor index : table.secondary()) {
-            // Its entries take duplicates, so the load would not find any.
-            if (index.isDistinct() && !index.unique() && old.index(index.oid()) == null) {
-                throw changedSince("deferrable constraint \"" + index.name() + "\" has");
-            }
-        }
         Map<Integer, Expression> using = new HashMap<>();
         for (ColumnDescriptor was : old.visibleColumns()) {
             int position = table.positionOf(was.id());
@@ -212,20 +203,32 @@ final class RowRewind {
         return Objects.requireNonNullElse(type.element(), type).fields();
     }
 
-    /// Only a restart can have put a sequence back.
+    /// A restart or `setval` may have put a sequence back. One counter is compared by its stored values, which both
+    /// include what was logged ahead.
     private void advanceSequences(TableDescriptor table, RestoreSource past) {
         for (SequenceDescriptor sequence : changes.known().sequencesOf(table.oid())) {
             SequenceDescriptor old = past.schema().sequence(sequence.oid());
-            if (old != null && old.counter() != sequence.counter()) {
-                SequencePosition position = past.positionOf(old);
-                if (RestoredSequences.isBehind(sequence, position, session)) {
-                    RestoredSequences.put(sequence, position, session);
+            if (old != null) {
+                SequencePosition then = past.positionOf(old);
+                SequencePosition now =
+                        old.counter() == sequence.counter()
+                                ? history.storedPositionOf(sequence)
+                                : session.positionOf(sequence);
+                if (RestoredSequences.isBehind(sequence, now, then)) {
+                    RestoredSequences.put(sequence, then, session);
                 }
             }
         }
     }
 
     private void validate(Schema.Reference reference) {
+        if (!reference.key().validated()) {
+            session.warn(
+                    "01000",
+                    "foreign key \"%s\" of table \"%s\" is NOT VALID, and is not checked"
+                            .formatted(reference.key().name(), reference.table().name()));
+            return;
+        }
         try {
             ForeignKeys.validate(
                     reference.key(),

@@ -115,15 +115,11 @@ public final class TableRestore {
         }
         Prerequisites prerequisites = new Prerequisites(source, own, session);
         SchemaObjects all = own.and(prerequisites.missing());
-        List<Securable> securables = securablesOf(all);
-        securables.forEach(this::requireOwner);
+        securablesOf(all).forEach(this::requireOwner);
         Renumbering numbers =
                 new Renumbering(keepsIds ? List.of() : List.of(all), meta::allocateIds);
         prerequisites.redirect(numbers);
-        List<RightsDescriptor> rights =
-                securables.stream()
-                        .map(each -> roles.rightsOf(each.oid(), numbers.id(each.oid())))
-                        .toList();
+        List<RightsDescriptor> rights = rightsOf(own, prerequisites.missing(), numbers);
 
         Map<Long, TableDescriptor> tables = named(own, numbers);
         putPrerequisites(prerequisites.missing(), numbers);
@@ -143,6 +139,41 @@ public final class TableRestore {
                 .forEach(changes::put);
         putComments(all, numbers);
         foreignKeys.validate(own.tables().values(), numbers);
+        own.tables().values().forEach(new StaleIndexes(past, numbers, meta, session)::rebuildIn);
+    }
+
+    /// The owners and grants of the restored objects. Those of a table that still exists count only if they are unchanged:
+    /// its copy must not show rows to a role that has lost its access to them.
+    private List<RightsDescriptor> rightsOf(
+            SchemaObjects own, SchemaObjects prerequisites, Renumbering numbers) {
+        boolean isPrivate =
+                source.isOwnPast() && members.keySet().stream().anyMatch(this::hasOtherAccessNow);
+        if (isPrivate) {
+            session.warn(
+                    "01000",
+                    "the owner, privileges or policies have changed since, so the copy belongs to the current role and has no grants");
+        }
+        List<RightsDescriptor> rights = new ArrayList<>();
+        for (Securable object : securablesOf(own)) {
+            long oid = numbers.id(object.oid());
+            rights.add(
+                    isPrivate
+                            ? new RightsDescriptor(oid, session.principal().oid(), null)
+                            : roles.rightsOf(object.oid(), oid));
+        }
+        securablesOf(prerequisites)
+                .forEach(each -> rights.add(roles.rightsOf(each.oid(), numbers.id(each.oid()))));
+        return rights;
+    }
+
+    private boolean hasOtherAccessNow(long table) {
+        TableDescriptor old = Check.present(past.table(table), "it is restored");
+        TableDescriptor now = live.table(table);
+        return now != null
+                && !(Acls.owner(past, table) == Acls.owner(live, table)
+                        && Acls.grants(past, Securable.of(old))
+                                .equals(Acls.grants(live, Securable.of(now)))
+                        && old.rowSecurity().equals(now.rowSecurity()));
     }
 
     /// Cuts the ties to parents that are not restored, as DETACH PARTITION and NO INHERIT do.

@@ -213,10 +213,29 @@ public final class SessionRoutines {
         List<RoutineDescriptor.Setting> settings = routine.attributes().settings();
         return routine.attributes().isSecurityDefiner()
                 ? session.roles()
-                        .asDefiner(
-                                Acls.owner(schema, routine.oid()),
-                                () -> withSettings(settings, call))
+                        .asDefiner(definerOf(routine, schema), () -> withSettings(settings, call))
                 : withSettings(settings, call);
+    }
+
+    /// AS OF SYSTEM TIME must not lend a role's privileges through a routine that no longer does.
+    private long definerOf(RoutineDescriptor routine, Schema schema) {
+        long owner = Acls.owner(schema, routine.oid());
+        if (session.transactions().hasChosenSnapshot() && session.transactions().readsPast()) {
+            Principal caller = session.principal();
+            RoutineDescriptor now = caller.schema().routine(routine.oid());
+            boolean isStillLent =
+                    now != null
+                            && now.attributes().isSecurityDefiner()
+                            && now.body().equals(routine.body())
+                            && Acls.owner(caller.schema(), now.oid()) == owner;
+            if (!isStillLent && !caller.hasPrivilegesOf(owner)) {
+                throw Securable.of(routine)
+                        .denied()
+                        .withDetail(
+                                "It is SECURITY DEFINER, and has been changed or dropped since.");
+            }
+        }
+        return owner;
     }
 
     private @Nullable Object withSettings(

@@ -2,13 +2,18 @@ package io.quorate.tests.sim.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
+import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.ShopSchema;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class FlashbackTest {
     private static final int INT8 = 20;
     private static final int INTERVAL = 1186;
+    private static final KeyRange TABLES = KeyRange.prefix(ByteSlice.utf8("t"));
 
     private final SimulatedDatabase database = new SimulatedDatabase(1, true);
     private final Session admin = database.connect(0);
@@ -240,6 +246,121 @@ class FlashbackTest {
         assertThat(deadAt(now())).hasSize(1);
         assertThat(admin.ask("COMMIT")).isEqualTo("ERROR 72000");
         assertThat(other.ask("TABLE t")).isEqualTo("ERROR 42P01");
+    }
+
+    @Test
+    void anIndexIsRebuiltIfWhatComputedItsEntriesHasChanged() {
+        admin.run("CREATE TEXT SEARCH CONFIGURATION words (COPY = simple)");
+        admin.run("CREATE FUNCTION step(int) RETURNS int IMMUTABLE RETURN $1 + 1");
+        admin.run("CREATE FUNCTION place(int) RETURNS int IMMUTABLE RETURN step($1)");
+        admin.run(
+                "CREATE TABLE t (k int PRIMARY KEY, body text); INSERT INTO t VALUES (1, 'cats')");
+        admin.run("CREATE INDEX ON t USING gin (to_tsvector('words', body))");
+        admin.run("CREATE INDEX ON t (place(k))");
+        admin.run("DROP TABLE t; FLASHBACK TABLE t TO BEFORE DROP; DROP TABLE t");
+        assertThat(admin.notices()).isEmpty();
+
+        admin.run(
+                "ALTER TEXT SEARCH CONFIGURATION words ALTER MAPPING FOR asciiword WITH english_stem");
+        admin.run("CREATE OR REPLACE FUNCTION step(int) RETURNS int IMMUTABLE RETURN $1 + 2");
+        admin.run("FLASHBACK TABLE t TO BEFORE DROP");
+        other.run("ADMIN CHECK TABLE t; SET enable_seqscan = off");
+        assertThat(other.ask("SELECT k FROM t WHERE to_tsvector('words', body) @@ 'cat'"))
+                .isEqualTo("1");
+        assertThat(other.ask("SELECT k FROM t WHERE place(k) = 3")).isEqualTo("1");
+    }
+
+    @Test
+    void oldRowsMeetThePresentConstraintsAndSequences() {
+        admin.run("CREATE TABLE t (id serial PRIMARY KEY, v int, during int4range)");
+        admin.run("INSERT INTO t (v, during) VALUES (1, '[1,5)'), (1, '[4,9)')");
+        String flashback = "FLASHBACK TABLE t AS OF SYSTEM TIME " + now().value();
+        admin.run("DELETE FROM t; SELECT setval('t_id_seq', 1, false)");
+        admin.run("ALTER TABLE t ADD CONSTRAINT c EXCLUDE USING gist (during WITH &&)");
+        assertThat(admin.ask(flashback)).isEqualTo("ERROR 23P01");
+        admin.run("ALTER TABLE t DROP CONSTRAINT c, ADD CONSTRAINT d UNIQUE (v) DEFERRABLE");
+        assertThat(admin.ask(flashback)).isEqualTo("ERROR 23505");
+        admin.run("ALTER TABLE t DROP CONSTRAINT d, ADD UNIQUE (during) DEFERRABLE");
+        admin.run(
+                "CREATE TABLE r (id int); ALTER TABLE r ADD FOREIGN KEY (id) REFERENCES t NOT VALID");
+        admin.run(flashback);
+        assertThat(admin.notices()).anyMatch(each -> each.endsWith("is not checked"));
+        assertThat(other.ask("INSERT INTO t (v) VALUES (3) RETURNING id > 2")).isEqualTo("t");
+        assertThat(admin.ask("ALTER TABLE t ALTER during TYPE int4range USING '[1,2)'"))
+                .as("any rewrite checks a deferrable constraint")
+                .isEqualTo("ERROR 23505");
+    }
+
+    @Test
+    void thePastShowsARoleNothingThatItMayNotReadNow() {
+        admin.run("CREATE ROLE ann; CREATE TABLE t AS SELECT 1 AS x; GRANT SELECT ON t TO ann");
+        admin.run("CREATE FUNCTION peek() RETURNS int SECURITY DEFINER RETURN (SELECT x FROM t)");
+        String asOf = " AS OF SYSTEM TIME " + now().value();
+        admin.run("FLASHBACK TABLE t" + asOf + " RENAME TO same");
+        assertThat(other.ask("SET ROLE ann; TABLE same")).isEqualTo("1");
+
+        admin.run("ALTER TABLE t ENABLE ROW LEVEL SECURITY");
+        admin.run("FLASHBACK TABLE t" + asOf + " RENAME TO hidden");
+        assertThat(other.ask("TABLE hidden")).isEqualTo("ERROR 42501");
+        assertThat(other.ask("CREATE TEMP TABLE c AS SELECT * FROM t" + asOf + "; TABLE c"))
+                .isEmpty();
+
+        admin.run("ALTER TABLE t DISABLE ROW LEVEL SECURITY; REVOKE ALL ON t FROM ann");
+        admin.run("FLASHBACK TABLE t" + asOf + " RENAME TO revoked");
+        assertThat(other.ask("TABLE revoked")).isEqualTo("ERROR 42501");
+        assertThat(other.ask("CREATE TEMP TABLE d AS SELECT * FROM t" + asOf))
+                .isEqualTo("ERROR 42501");
+
+        String peek = "SELECT peek() FROM generate_series(1, 1)" + asOf;
+        assertThat(other.ask(peek)).isEqualTo("1");
+        admin.run("DROP FUNCTION peek");
+        assertThat(other.ask(peek)).isEqualTo("ERROR 42501");
+        assertThat(admin.ask(peek)).isEqualTo("1");
+    }
+
+    @Test
+    void undoingADropCostsTheSameForAnySize() {
+        assertThat(readsToUndoDrop("large", 3_000))
+                .isLessThanOrEqualTo(readsToUndoDrop("small", 1));
+    }
+
+    /// Also checks that no key is written. The table has up to ten regions, so that a scan would take ten reads more.
+    private long readsToUndoDrop(String table, int rows) {
+        admin.run("CREATE TABLE %s (k int PRIMARY KEY, v int UNIQUE)".formatted(table));
+        admin.run(
+                "INSERT INTO %s SELECT n, n FROM generate_series(1, %d) n".formatted(table, rows));
+        for (int key = 300; key < rows; key += 300) {
+            admin.run("ALTER TABLE %s SPLIT AT (%d)".formatted(table, key));
+        }
+        admin.run("DROP TABLE " + table);
+        long keys = storedKeys();
+        long before = regionReads();
+        admin.run("FLASHBACK TABLE %s TO BEFORE DROP".formatted(table));
+        long reads = regionReads() - before;
+        assertThat(storedKeys()).isEqualTo(keys).isGreaterThanOrEqualTo(2L * rows);
+        assertThat(other.ask("SELECT count(*) FROM " + table)).isEqualTo(String.valueOf(rows));
+        return reads;
+    }
+
+    private long regionReads() {
+        return Cluster.NODES.stream()
+                .mapToLong(node -> database.metric(node, "quorate_region_reads_total"))
+                .sum();
+    }
+
+    /// The rows and index entries of all tables, also of dropped ones.
+    private long storedKeys() {
+        Cluster.Node node = database.cluster.node(Cluster.NODES.getFirst());
+        return database.world.call(
+                node.env(),
+                () -> {
+                    Transaction reader = node.transactions().readAt(node.tso().oracle().next());
+                    try (Transaction.RowCursor cursor = reader.scan(TABLES, false, 0)) {
+                        return Stream.generate(cursor::next).takeWhile(Objects::nonNull).count();
+                    } finally {
+                        reader.rollback();
+                    }
+                });
     }
 
     /// What a collector would delete that had chosen this safe point.
