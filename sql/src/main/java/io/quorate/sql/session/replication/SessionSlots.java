@@ -42,6 +42,7 @@ public final class SessionSlots implements AutoCloseable {
     private final Services services;
     private final SessionScope session;
     private final SlotStore store;
+    private final ConsumedChanges consumed;
 
     /// By name.
     private final Map<String, Slot> temporary = new TreeMap<>();
@@ -50,6 +51,7 @@ public final class SessionSlots implements AutoCloseable {
         this.services = services;
         this.session = session;
         store = services.slots();
+        consumed = new ConsumedChanges(session.transactions().undo());
     }
 
     /// Waits for the running writers of published tables if it is the database's first slot. Its confirmed position is its
@@ -200,14 +202,22 @@ public final class SessionSlots implements AutoCloseable {
                 .confirmed();
     }
 
+    /// Confirms what an SQL function has read since [#startOf].
+    void consume(Slot slot, long reached) {
+        consumed.add(slot, reached, confirm(slot, reached, reached));
+    }
+
+    /// Where an SQL function begins to read.
+    long startOf(Slot slot) {
+        return consumed.startOf(slot);
+    }
+
     /// The memory of row filters, for as long as a decoder is used.
     Workspace openWorkspace() {
         return new Workspace(services.memory(), services.files(), FILTER_BYTES_MAX);
     }
 
-    /// @param from a position before the slot's own counts as that
-    Decoder decoder(Slot slot, long from, OutputOptions options, Workspace workspace) {
-        long start = Math.max(from, slot.restart());
+    Decoder decoder(long start, OutputOptions options, Workspace workspace) {
         RowFilters filters =
                 new RowFilters(
                         services.binder(),

@@ -98,7 +98,10 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
             long upTo = arguments[1] instanceof Long lsn && lsn != 0 ? atMost(limit, lsn) : limit;
             long rowsMax = arguments[2] instanceof Long count && count > 0 ? count : Long.MAX_VALUE;
             Decoder decoder =
-                    slots.decoder(slot, 0, OutputOptions.of(options(arguments[3])), workspace);
+                    slots.decoder(
+                            slots.startOf(slot),
+                            OutputOptions.of(options(arguments[3])),
+                            workspace);
             List<List<TypedDatum>> rows = new ArrayList<>();
             long reached = decoder.position();
             int whole = 0;
@@ -117,7 +120,7 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
                 reached = Math.min(decoder.position(), upTo);
             }
             if (consumes) {
-                slots.confirm(slot, reached, reached);
+                slots.consume(slot, reached);
             }
             return rows.subList(0, whole);
         } finally {

@@ -91,6 +91,28 @@ class PostgresConsumersTest {
         }
     }
 
+    /// Quorate runs a statement again when a function in it first writes.
+    @Test
+    void aRetriedStatementGetsTheChangesThatItHadConsumed() throws Exception {
+        onBoth(
+                """
+                CREATE TABLE t (id int); CREATE TABLE archive (n bigint); CREATE PUBLICATION p FOR TABLE t;
+                CREATE FUNCTION noted(n bigint) RETURNS bigint LANGUAGE plpgsql AS 'BEGIN INSERT INTO archive VALUES (-1); RETURN n; END'\
+                """);
+        onBoth("SELECT pg_create_logical_replication_slot('retried', 'pgoutput')");
+        onBoth("INSERT INTO t VALUES (1)");
+        onBoth("INSERT INTO t VALUES (2), (3), (4)");
+        for (String limit : List.of("1", "NULL", "NULL")) {
+            onBoth(
+                    "INSERT INTO archive SELECT noted(count(*)) FROM pg_logical_slot_get_binary_changes('retried', NULL, %s, 'proto_version', '1', 'publication_names', 'p') WHERE get_byte(data, 0) = ascii('I')"
+                            .formatted(limit));
+        }
+        String taken = "SELECT n FROM archive WHERE n >= 0 ORDER BY 1";
+        assertThat(Rows.query(quorate, taken))
+                .isEqualTo(onPostgres(taken))
+                .containsExactly("0", "1", "3");
+    }
+
     /// Descriptions count with the change that follows them, since either server may repeat them.
     private static List<String> texts(List<String> messages) {
         PgOutputReader reader = new PgOutputReader();
