@@ -51,3 +51,12 @@ BEGIN; CREATE TABLE other.brief (n int); INSERT INTO other.brief VALUES (1); DRO
 CREATE TEMPORARY TABLE scratch AS SELECT 1 AS n; CREATE MATERIALIZED VIEW kept AS SELECT 1 AS n
 ALTER PUBLICATION plain ADD TABLE child; INSERT INTO child VALUES (2, 5)
 INSERT INTO other.audit SELECT repeat(md5(n::text), 30) FROM generate_series(1, 200) n
+DELETE FROM whole WHERE a = 9
+CREATE DOMAIN padded AS char(4); CREATE DOMAIN amount AS numeric(8, 2)
+CREATE TABLE wide (id int PRIMARY KEY, p padded, a amount, r int4range, i inet, m money, b bit(3), v tsvector, t timetz, d date, g int[][], j json, c regclass); ALTER TABLE wide REPLICA IDENTITY FULL
+INSERT INTO wide VALUES (1, 'a', 2, '[1,5]', '10.0.0.1/8', 3.5, '101', 'a:1 b', '01:02+03', 'infinity', '[0:1][1:1]={{1},{2}}', '{ "a" : 1 }', 'pg_class')
+UPDATE wide SET a = 3
+DELETE FROM wide
+CREATE TABLE base (id int PRIMARY KEY, v text); CREATE TABLE heir (extra int, PRIMARY KEY (id)) INHERITS (base); INSERT INTO heir VALUES (1, 'a', 2)
+UPDATE base SET v = 'b'
+TRUNCATE base
