@@ -221,10 +221,14 @@ public record IndexDescriptor(
         return null;
     }
 
-    /// Whether a row has at most one entry, and entries sort by the values of the columns. Only such an index serves
-    /// key ranges, an order or a constraint.
-    public boolean isOrdered() {
-        return attribute(IndexAttribute.Inverted.class) == null;
+    public AccessMethod method() {
+        return attribute(IndexAttribute.Inverted.class) == null
+                ? AccessMethod.BTREE
+                : AccessMethod.INVERTED;
+    }
+
+    public boolean offers(AccessMethod.Capability capability) {
+        return method().offers(capability);
     }
 
     public static QuorateException clusterTooOld() {

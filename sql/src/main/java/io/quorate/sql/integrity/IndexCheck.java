@@ -7,6 +7,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.AccessMethod.Capability;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
@@ -137,7 +138,7 @@ final class IndexCheck {
 
     /// A term does not tell the value that it came from.
     private String describe(KeyValue entry) {
-        return index.isOrdered()
+        return index.offers(Capability.RETURN_COLUMNS)
                 ? table.describe(positions, decode(entry.key(), entry.value()))
                 : CheckedRows.hex(entry.key());
     }

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.SortKey;
+import io.quorate.sql.catalog.AccessMethod.Capability;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -182,7 +183,7 @@ final class ValueDependence {
         }
         BitSet slots = Exprs.slots(expr);
         return table.indexes().stream()
-                .filter(index -> index.isOrdered() || expr instanceof Expr.Or)
+                .filter(index -> index.offers(Capability.RANGE_SCAN) || expr instanceof Expr.Or)
                 .flatMapToInt(index -> Arrays.stream(table.positionsOf(index)))
                 .anyMatch(position ->
                         slots.get(position) || table.columns().get(position).isHidden());

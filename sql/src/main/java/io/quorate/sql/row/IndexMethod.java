@@ -61,7 +61,10 @@ enum IndexMethod {
     };
 
     static IndexMethod of(IndexDescriptor index) {
-        return index.isOrdered() ? ORDERED : INVERTED;
+        return switch (index.method()) {
+            case BTREE -> ORDERED;
+            case INVERTED -> INVERTED;
+        };
     }
 
     /// In key order, for a row that the index holds.

@@ -50,10 +50,9 @@ public final class KeyText {
         if (!index.primary()) {
             text.append('@').append(index.name());
         }
-        List<ColumnDescriptor> columns =
-                index.isOrdered() ? owner.table().columnsOf(index) : List.of();
+        List<ColumnDescriptor> columns = index.method().sortColumns(owner.table(), index);
         ByteSlice rest = Keys.withoutPrefix(key);
-        for (int i = 0; i < index.orders().size() && !rest.isEmpty(); i++) {
+        for (int i = 0; i < columns.size() && !rest.isEmpty(); i++) {
             ByteReader in = new ByteReader(rest);
             String value = valueOf(columns.get(i).type(), index.orders().get(i), rest, in);
             if (value == null) {

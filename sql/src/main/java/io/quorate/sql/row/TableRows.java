@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.AccessMethod.Capability;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -298,7 +299,7 @@ public final class TableRows {
                 return false;
             }
         }
-        return index.isOrdered();
+        return index.offers(Capability.RETURN_COLUMNS);
     }
 
     /// A row with the values of the index's own columns alone: to be kept, for rows may be long.
@@ -317,7 +318,7 @@ public final class TableRows {
                 return false;
             }
         }
-        return index.isOrdered();
+        return index.offers(Capability.RETURN_COLUMNS);
     }
 
     private boolean isInEntry(IndexDescriptor index, int position) {

@@ -81,7 +81,7 @@ public final class IndexCollations {
                         Objects.requireNonNullElse(column.collation(), Collation.DEFAULT))) {
             return written;
         }
-        return index.isOrdered() ? ColumnOrder.of(column).collation() : null;
+        return index.method().defaultCollation(column);
     }
 
     /// After ALTER COLUMN … TYPE: an index column follows its table column, unless it has a collation of its own.

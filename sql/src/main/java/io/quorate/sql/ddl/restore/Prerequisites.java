@@ -133,13 +133,11 @@ final class Prerequisites {
             need(Dependencies.of(table.query().definition(), past), true);
         }
         for (IndexDescriptor index : table.secondary()) {
-            if (!index.isOrdered()) {
-                IndexTerms.classesOf(index).stream()
-                        .map(OperatorClass::extension)
-                        .filter(Objects::nonNull)
-                        .forEach(this::requireExtension);
-            } else if (index.isExclusion()
-                    && ExclusionChanges.extensionClassOf(table, index) != null) {
+            IndexTerms.classesOf(index).stream()
+                    .map(OperatorClass::extension)
+                    .filter(Objects::nonNull)
+                    .forEach(this::requireExtension);
+            if (index.isExclusion() && ExclusionChanges.extensionClassOf(table, index) != null) {
                 requireExtension(AvailableExtension.BTREE_GIST.sqlName());
             }
         }

@@ -270,11 +270,7 @@ final class TypeChanges {
         }
         TableDescriptor typed = table.withColumns(columns, table.nextColumnId());
         for (IndexDescriptor index : typed.indexes()) {
-            if (index.isOrdered()) {
-                for (int position : typed.positionsOf(index)) {
-                    TableBuilder.requireIndexable(columns.get(position));
-                }
-            }
+            index.method().sortColumns(typed, index).forEach(TableBuilder::requireIndexable);
         }
         Schema schema = session.changes().known();
         ExclusionChanges.requireTypes(typed, schema);

@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Implication;
+import io.quorate.sql.catalog.AccessMethod.Capability;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -169,7 +170,7 @@ public final class AccessPaths {
     /// Null if the index has no order, or may lack a matching row.
     private @Nullable AccessPath scan(IndexDescriptor index, List<Expr> conjuncts) {
         List<KeyColumn> columns = columnsOf(index);
-        if (!index.isOrdered() || columns.size() < index.columnIds().size()) {
+        if (!index.offers(Capability.RANGE_SCAN) || columns.size() < index.columnIds().size()) {
             return null;
         }
         Expr predicate = predicateOf(index);

@@ -6,7 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
-import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.AccessMethod.Capability;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -163,7 +163,8 @@ public final class TableRead {
     /// Whether the table has an inverted index.
     public boolean hasTerms() {
         TableDescriptor table = table();
-        return table != null && !table.indexes().stream().allMatch(IndexDescriptor::isOrdered);
+        return table != null
+                && table.indexes().stream().anyMatch(index -> index.offers(Capability.TERM_SEARCH));
     }
 
     /// Whether a predicate over the table's row searches a value that an inverted index holds the terms of.

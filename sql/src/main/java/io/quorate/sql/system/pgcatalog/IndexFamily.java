@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.function.resolve.Operators;
+import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Resources;
@@ -159,13 +160,12 @@ public final class IndexFamily {
         if (ExclusionCatalog.isGist(index)) {
             return vector(SqlType.OID, columns, ExclusionCatalog::gistClass);
         }
-        return index.isOrdered()
-                ? vector(SqlType.OID, columns, this::operatorClass)
-                : SqlArray.vector(
-                        SqlType.OID,
-                        IndexTerms.classesOf(index).stream()
-                                .map(each -> (long) each.oid())
-                                .toArray());
+        List<OperatorClass> recorded = IndexTerms.classesOf(index);
+        @Nullable Object[] oids = new Object[columns.size()];
+        for (int i = 0; i < oids.length; i++) {
+            oids[i] = i < recorded.size() ? recorded.get(i).oid() : operatorClass(columns.get(i));
+        }
+        return SqlArray.vector(SqlType.OID, oids);
     }
 
     /// A type without a class of its own is compared as text or as an array.
