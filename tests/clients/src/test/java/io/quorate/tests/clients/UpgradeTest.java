@@ -49,12 +49,15 @@ class UpgradeTest {
             definitionsAreBound(second);
             repairsIndexWithDuplicates(first);
             repairsBrokenDefinitions(first);
+            createsNewKindsOfIndexes(first);
+            usesNewKindsOfIndexes(second);
             beforeRestart = reads(FIRST, cluster, 0);
         }
         try (LocalCluster cluster = start(data);
                 Connection third = connect(cluster, 2)) {
             assertThat(reads(FIRST, cluster, 2)).containsExactlyElementsOf(beforeRestart);
             enforcesConstraints(third);
+            usesNewKindsOfIndexes(third);
             checksTables(third);
         }
     }
@@ -120,6 +123,8 @@ class UpgradeTest {
             assertThat(query(connection, "SHOW REGIONS FROM TABLE shop.orders"))
                     .anyMatch(region -> region.contains("|orders/10|orders/30|"));
             alters(connection);
+            createsNewKindsOfIndexes(connection);
+            usesNewKindsOfIndexes(connection);
             checksTables(connection);
         }
     }
@@ -263,6 +268,42 @@ class UpgradeTest {
         assertThat(query(connection, "SELECT sum(score) FROM customer")).containsExactly("21");
         assertThat(query(connection, "SELECT id FROM shop.orders WHERE price = 0"))
                 .containsExactly("20");
+    }
+
+    private static void createsNewKindsOfIndexes(Connection connection) throws SQLException {
+        execute(
+                connection,
+                "CREATE EXTENSION pg_trgm",
+                "CREATE INDEX by_document ON every_type USING gin (jb)",
+                "CREATE INDEX CONCURRENTLY by_trigram ON customer USING gin (name gin_trgm_ops)",
+                "CREATE INDEX by_german ON customer (name COLLATE \"de-x-icu\")",
+                "ALTER TABLE every_type ADD EXCLUDE USING gist (r4 WITH &&)");
+    }
+
+    /// Each finds a row that the release wrote.
+    private static void usesNewKindsOfIndexes(Connection connection) throws SQLException {
+        execute(connection, "BEGIN", "SET LOCAL enable_seqscan = off");
+        for (List<String> search :
+                List.of(
+                        List.of(
+                                "by_document",
+                                "SELECT te FROM every_type WHERE jb @> '{\"a\": [1]}'",
+                                "grüße"),
+                        List.of(
+                                "by_trigram",
+                                "SELECT name FROM customer WHERE name ILIKE '%ANN%'",
+                                "Ann"),
+                        List.of(
+                                "by_german",
+                                "SELECT name FROM customer WHERE name COLLATE \"de-x-icu\" < 'b'",
+                                "Ann"))) {
+            assertThat(query(connection, "EXPLAIN " + search.get(1)))
+                    .anyMatch(line -> line.contains(search.get(0)));
+            assertThat(query(connection, search.get(1))).containsExactly(search.get(2));
+        }
+        execute(connection, "INSERT INTO every_type (id, r4) VALUES (98, '[5,6)')");
+        fails(connection, "23P01", "INSERT INTO every_type (id, r4) VALUES (99, '[4,5)')");
+        execute(connection, "ROLLBACK");
     }
 
     private static void definitionsAreBound(Connection connection) throws SQLException {
