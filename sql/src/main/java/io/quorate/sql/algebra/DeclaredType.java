@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;
 import java.util.ArrayList;
@@ -21,8 +22,39 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param domain its oid, or that of its array type; 0 for none
 /// @param fields of an anonymous record; empty if they are not known
-public record DeclaredType(long domain, List<OutputColumn> fields, Derivation collation) {
+/// @param hidesLocale whether fields that are not known may have an ICU collation, so that the value cannot be ordered
+public record DeclaredType(
+        long domain, List<OutputColumn> fields, Derivation collation, boolean hidesLocale) {
     public static final DeclaredType PLAIN = new DeclaredType(0, List.of(), Derivation.DEFAULT);
+
+    /// Of an anonymous record, or an array of them, that [#hidesLocale].
+    public static final DeclaredType OPAQUE =
+            new DeclaredType(0, List.of(), Derivation.DEFAULT, true);
+
+    public DeclaredType(long domain, List<OutputColumn> fields, Derivation collation) {
+        this(domain, fields, collation, false);
+    }
+
+    /// Whether it is `record` or `record[]`, and does not tell the fields.
+    public static boolean isAnonymous(SqlType type) {
+        SqlType scalar = Objects.requireNonNullElse(type.element(), type);
+        return scalar.kind() == TypeKind.RECORD && RowTypes.fieldsOf(scalar) == null;
+    }
+
+    /// Without the domain and the fields, for a value of this type.
+    public DeclaredType withoutStructure(SqlType type, Schema schema) {
+        return isAnonymous(type) && hasLocale(type, schema)
+                ? OPAQUE
+                : PLAIN.withCollation(collation);
+    }
+
+    /// After a value was converted, which may turn the row of a named type into an anonymous record.
+    public DeclaredType converted(SqlType from, SqlType to, Schema schema) {
+        if (!isAnonymous(to) || isAnonymous(from) || !hasLocale(from, schema)) {
+            return this;
+        }
+        return to.isArray() ? OPAQUE : ofRecord(fieldsOf(from, schema));
+    }
 
     /// Of a column, variable or value of a domain.
     ///
@@ -49,7 +81,9 @@ public record DeclaredType(long domain, List<OutputColumn> fields, Derivation co
     }
 
     public DeclaredType withCollation(Derivation derivation) {
-        return derivation.equals(collation) ? this : new DeclaredType(domain, fields, derivation);
+        return derivation.equals(collation)
+                ? this
+                : new DeclaredType(domain, fields, derivation, hidesLocale);
     }
 
     /// Of a reference to a column that has such a value.
@@ -59,7 +93,7 @@ public record DeclaredType(long domain, List<OutputColumn> fields, Derivation co
 
     /// Whether it or one of its fields has more than the default.
     public boolean hasCollations() {
-        boolean found = collation.strength() != Derivation.Strength.DEFAULT;
+        boolean found = hidesLocale || collation.strength() != Derivation.Strength.DEFAULT;
         for (int i = 0; !found && i < fields.size(); i++) {
             found = fields.get(i).declared().hasCollations();
         }
@@ -95,13 +129,14 @@ public record DeclaredType(long domain, List<OutputColumn> fields, Derivation co
 
     /// Whether a value of this type, or a field at any depth, has an ICU collation.
     public boolean hasLocale(SqlType type, Schema schema) {
-        return Collation.localeOf(collation.result()) != null
+        return hidesLocale
+                || Collation.localeOf(collation.result()) != null
                 || fieldsOf(Objects.requireNonNullElse(type.element(), type), schema).stream()
                         .anyMatch(field -> field.declared().hasLocale(field.type(), schema));
     }
 
     /// Of the result of UNION, CASE and the like: what all inputs agree on, with the collation that they derive.
-    public static DeclaredType common(List<DeclaredType> inputs) {
+    public static DeclaredType common(List<DeclaredType> inputs, Schema schema) {
         DeclaredType first = inputs.getFirst();
         if (inputs.stream().allMatch(first::equals)) {
             return first;
@@ -111,16 +146,33 @@ public record DeclaredType(long domain, List<OutputColumn> fields, Derivation co
                         .map(DeclaredType::collation)
                         .reduce(Derivation.DEFAULT, Derivation::and);
         DeclaredType bare = first.withoutCollations();
-        if (!inputs.stream().map(DeclaredType::withoutCollations).allMatch(bare::equals)) {
+        boolean areAlike =
+                inputs.stream().map(DeclaredType::withoutCollations).allMatch(bare::equals);
+        boolean hasFieldLocale =
+                inputs.stream()
+                        .anyMatch(each ->
+                                each.withCollation(Derivation.DEFAULT)
+                                        .hasLocale(SqlType.RECORD, schema));
+        if (!areAlike && !hasFieldLocale) {
             return PLAIN.withCollation(derived);
+        }
+        // Records meet by the position of their fields, whatever these are called.
+        if (inputs.stream()
+                .anyMatch(each ->
+                        each.hidesLocale || !each.fieldTypes().equals(first.fieldTypes()))) {
+            return OPAQUE;
         }
         List<OutputColumn> merged = new ArrayList<>();
         for (OutputColumn field : first.fields) {
             List<DeclaredType> ofField =
                     inputs.stream().map(each -> each.fields.get(merged.size()).declared()).toList();
-            merged.add(field.withDeclared(common(ofField)));
+            merged.add(field.withDeclared(common(ofField, schema)));
         }
         return new DeclaredType(first.domain, List.copyOf(merged), derived);
+    }
+
+    private List<Integer> fieldTypes() {
+        return fields.stream().map(field -> field.type().oid()).toList();
     }
 
     private DeclaredType withoutCollations() {

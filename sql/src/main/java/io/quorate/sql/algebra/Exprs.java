@@ -199,4 +199,11 @@ public final class Exprs {
             default -> new And(List.copyOf(conditions));
         };
     }
+
+    /// Whether it evaluates to an iterator over a set: the call of such a function, with or without domain checks.
+    public static boolean returnsSet(Expr expr) {
+        return expr instanceof Expr.DomainValue domain
+                ? returnsSet(domain.operand())
+                : expr instanceof Expr.Call call && call.callee().returnsSet();
+    }
 }

@@ -16,6 +16,7 @@ import io.quorate.sql.bind.dml.ChangeBinder;
 import io.quorate.sql.bind.dml.InsertBinder;
 import io.quorate.sql.bind.dml.MergeBinder;
 import io.quorate.sql.bind.dml.VariableAssignments;
+import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.TableTrees;
@@ -25,6 +26,7 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.ParameterTypes;
@@ -97,6 +99,13 @@ public final class Binder {
             OpenLiterals literals) {
         return bindWithPrivileges(
                 statement, context, () -> new ParameterTypes(declaredTypes), literals);
+    }
+
+    /// See [Domains#parameterChecks].
+    public Bound bindParameterChecks(DeclaredParameters declared, BindContext context) {
+        Binding binding =
+                new Binding(functions, context, new ParameterTypes(declared), OpenLiterals.none());
+        return new Bound(new Domains(binding).parameterChecks(declared), binding.privileges());
     }
 
     /// The new value of a routine's variable after an assignment to a part of it.

@@ -24,6 +24,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeVersions;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.nested.Variables;
@@ -35,6 +36,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.stored.BoundBodies;
 import io.quorate.sql.stored.BoundSqlWriter;
+import io.quorate.sql.stored.DefinitionVersions;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Normalizer;
@@ -59,11 +61,19 @@ public final class DefinitionBinder {
 
     private final boolean keepsRelativeTimes;
 
+    /// What is stored must be readable at this version.
+    private final int clusterVersion;
+
     DefinitionBinder(Functions functions, BindContext context) {
-        this(functions, context, false);
+        this(functions, context, false, TypeVersions.CLUSTER_VERSION);
     }
 
-    private DefinitionBinder(Functions functions, BindContext context, boolean keepsRelativeTimes) {
+    private DefinitionBinder(
+            Functions functions,
+            BindContext context,
+            boolean keepsRelativeTimes,
+            int clusterVersion) {
+        this.clusterVersion = clusterVersion;
         this.keepsRelativeTimes = keepsRelativeTimes;
         this.functions = functions;
         this.context = context;
@@ -76,7 +86,12 @@ public final class DefinitionBinder {
     /// For text from older releases, which read `'now'` and `'today'` anew in each statement: such literals in
     /// defaults, checks and views become casts from text instead of the time of the upgrade.
     public DefinitionBinder keepingRelativeTimes() {
-        return new DefinitionBinder(functions, context, true);
+        return new DefinitionBinder(functions, context, true, clusterVersion);
+    }
+
+    /// Refuses to store what a node of this cluster version could not bind.
+    public DefinitionBinder forClusterVersion(int version) {
+        return new DefinitionBinder(functions, context, keepsRelativeTimes, version);
     }
 
     /// Whether a query groups by the table's primary key and selects columns that the key determines.
@@ -92,7 +107,8 @@ public final class DefinitionBinder {
             new DefinitionBinder(
                             functions,
                             new BindContext(changed, context.searchPath(), context.format()),
-                            keepsRelativeTimes)
+                            keepsRelativeTimes,
+                            clusterVersion)
                     .query(stored);
             return false;
         } catch (QuorateException error) {
@@ -122,7 +138,7 @@ public final class DefinitionBinder {
     /// The default or the generation expression of a column, hidden or not.
     public String column(Expression expression, ColumnDescriptor column, TableDescriptor table) {
         return column.isGenerated()
-                ? new DefinitionBinder(functions, context)
+                ? new DefinitionBinder(functions, context, false, clusterVersion)
                         .store(
                                 expression,
                                 (binding, tree) ->
@@ -147,7 +163,7 @@ public final class DefinitionBinder {
 
     /// An index expression, an index predicate or a partition key.
     public String key(Expression expression, boolean isPredicate, TableDescriptor table) {
-        return new DefinitionBinder(functions, context)
+        return new DefinitionBinder(functions, context, false, clusterVersion)
                 .store(
                         expression,
                         (binding, tree) ->
@@ -316,7 +332,11 @@ public final class DefinitionBinder {
             T tree, BiConsumer<Binding, T> bind, Function<Node, T> copy) {
         Resolved<T> resolved = resolved(tree, bind);
         Node normal = Normalizer.normalize(tree, resolved.resolution(), keepsRelativeTimes);
-        return normal == tree ? resolved : resolved(copy.apply(normal), bind);
+        Resolved<T> result = normal == tree ? resolved : resolved(copy.apply(normal), bind);
+        if (clusterVersion < TypeVersions.CLUSTER_VERSION) {
+            DefinitionVersions.requireVersionTwo(result.tree(), result.resolution(), functions);
+        }
+        return result;
     }
 
     private <T> Resolved<T> resolved(T tree, BiConsumer<Binding, T> bind) {

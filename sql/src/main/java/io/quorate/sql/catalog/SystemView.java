@@ -66,7 +66,7 @@ public record SystemView(
             String name,
             String text,
             long micros,
-            List<SqlType> parameterTypes,
+            List<Long> parameterOids,
             boolean fromSql,
             long genericPlans,
             long customPlans) {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Keeps built-in types, their constants and their trigger functions out of the catalog until every node can read a
 /// descriptor that has them.
 public final class TypeVersions {
-    private static final int CLUSTER_VERSION = 3;
+    public static final int CLUSTER_VERSION = 3;
 
     /// The types that came with [#CLUSTER_VERSION].
     private static final Set<Integer> LATER =
@@ -92,7 +92,8 @@ public final class TypeVersions {
         }
     }
 
-    private static void check(SqlType type) {
+    /// Throws if it is or contains a type that came with [#CLUSTER_VERSION].
+    public static void check(SqlType type) {
         SqlType element = type.element();
         if (element != null) {
             check(element);
@@ -103,7 +104,7 @@ public final class TypeVersions {
         }
     }
 
-    private static QuorateException clusterTooOld(String what) {
+    public static QuorateException clusterTooOld(String what) {
         return new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         what + " needs cluster version " + CLUSTER_VERSION)

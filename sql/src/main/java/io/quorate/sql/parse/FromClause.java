@@ -319,7 +319,9 @@ final class FromClause {
     private Expression call() {
         Token first = tokens.peek();
         Expression call = grammar.primaries.primary();
-        if (call instanceof Expression.FunctionCall || call instanceof Compound) {
+        if (call instanceof Expression.FunctionCall
+                || call instanceof Compound
+                || first.is("cast")) {
             return call;
         }
         throw tokens.syntaxError(first.kind() == TokenKind.KEYWORD ? first : tokens.peek());

@@ -37,6 +37,7 @@ import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.tso.api.Timestamp;
@@ -271,7 +272,11 @@ final class DelegateRun {
                         : PlanReport.of(
                                 Check.present(statement.lastPlan(), "it has run").physical(),
                                 explain,
-                                meter));
+                                meter,
+                                // The gateway's temporary tables may hide names.
+                                delegate.hasTemporary()
+                                        ? ObjectNames.NONE
+                                        : parts.session().format().names()));
     }
 
     private Allowed allowedFor(Call call) {

@@ -11,6 +11,7 @@ import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.exec.spill.HeapSize;
@@ -224,7 +225,8 @@ public final class SqlSession implements PipelinedSession, ReplicationSession {
                     case Parsed parsed when parsed.alone() ->
                             prepareWhole(parsed.text(), parsed.statement(), CachedPlans.UNDECLARED);
                     case Parsed parsed ->
-                            dispatcher.prepare(parsed.text(), parsed.statement(), List.of());
+                            dispatcher.prepare(
+                                    parsed.text(), parsed.statement(), DeclaredParameters.NONE);
                     default -> throw new IllegalArgumentException("a statement of another session");
                 };
         if (!handle.parameters().isEmpty()) {
@@ -330,9 +332,13 @@ public final class SqlSession implements PipelinedSession, ReplicationSession {
     private @Nullable Object[] decode(
             StatementHandle handle, List<@Nullable ByteSlice> values, boolean[] binary) {
         cursors.requireUsable(handle);
-        return handle.parameters().isEmpty()
-                ? handle.literals()
-                : ParameterValues.decode(handle.parameters(), values, binary, session.format());
+        if (handle.parameters().isEmpty()) {
+            return handle.literals();
+        }
+        @Nullable Object[] decoded =
+                ParameterValues.decode(handle.parameters(), values, binary, session.format());
+        dispatcher.checkDomains(handle, decoded);
+        return decoded;
     }
 
     /// A portal for a statement that the client itself sent, which counts in `pg_stat_statements`.

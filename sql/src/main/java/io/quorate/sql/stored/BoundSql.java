@@ -37,7 +37,20 @@ public final class BoundSql {
     private static final Pattern ID = Pattern.compile("\\d{1,9}");
     private static final Pattern FIELD = Pattern.compile(SCHEMA + ":(\\d{1,9}):(\\d{1,9})");
 
+    private static final Pattern COLUMN = Pattern.compile(SCHEMA + ":(\\d{1,9})");
+
     private BoundSql() {}
+
+    /// What stands for a column of a FROM item, counted from 0, that shares its name with another.
+    public static String columnName(int index) {
+        return SCHEMA + ":" + index;
+    }
+
+    /// -1 unless it is a [#columnName].
+    public static int columnIndex(String name) {
+        Matcher matcher = COLUMN.matcher(name);
+        return matcher.matches() ? Integer.parseInt(matcher.group(1)) : -1;
+    }
 
     /// A call in the reserved schema.
     public sealed interface Form {}

@@ -21,6 +21,7 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.print.AstPrinter;
@@ -178,6 +179,17 @@ public final class Deparser {
         return switch (node) {
             case FunctionCall call -> call(call);
             case Expression.Cast cast -> cast(cast);
+            // A constant is no function, so its cast stays.
+            case TableExpression.TableFunction function
+                    when function.call() instanceof Expression.Cast cast ->
+                    Trees.mapChildren(
+                            function,
+                            part -> {
+                                Node shown = visit(part);
+                                return part == cast && !(shown instanceof Expression.Cast)
+                                        ? castTo((Expression) shown, resolution.typeOf(cast))
+                                        : shown;
+                            });
             case QualifiedName name when CollationNames.oidOf(name) >= 0 -> {
                 CollationDescriptor collation = schema.collation(CollationNames.oidOf(name));
                 yield collation == null

@@ -7,6 +7,7 @@ import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.Accessor;
 import io.quorate.sql.parse.ast.Expression.Indirection;
+import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.Query;
@@ -69,9 +70,32 @@ public final class Normalizer {
                                     table.ordinality(),
                                     table.alias(),
                                     table.position());
+                    case TableExpression.FunctionTable table
+                            when table.functions().stream()
+                                    .anyMatch(function ->
+                                            function.call() instanceof Expression.Cast) ->
+                            withAlias(table);
                     default -> node;
                 };
         return Trees.mapChildren(spelled, this::visit);
+    }
+
+    /// A cast takes its name from its operand or type, which may be replaced by an id.
+    private TableExpression withAlias(TableExpression.FunctionTable table) {
+        RangeEntry entry = resolution.entryOf(table);
+        boolean definesColumns =
+                !table.rowsFrom() && !table.functions().getFirst().columns().isEmpty();
+        List<Name> columns =
+                definesColumns
+                        ? List.of()
+                        : entry.columnNames().stream().map(name -> new Name(name, 0)).toList();
+        return new TableExpression.FunctionTable(
+                table.functions(),
+                table.rowsFrom(),
+                table.lateral(),
+                table.ordinality(),
+                new TableExpression.TableAlias(new Name(entry.name(), 0), columns),
+                table.position());
     }
 
     private boolean hasSeveralTypes(Expression operand) {

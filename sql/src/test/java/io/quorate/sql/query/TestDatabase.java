@@ -31,6 +31,7 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.PlanPrinter;
 import io.quorate.sql.script.MemoryDisk;
+import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
@@ -88,7 +89,8 @@ final class TestDatabase {
     }
 
     List<String> explain(String sql) {
-        return PlanPrinter.text(planner.plan(bind(sql)), PlanPrinter.Style.PLAIN, null);
+        return PlanPrinter.text(
+                planner.plan(bind(sql)), PlanPrinter.Style.PLAIN, null, ObjectNames.NONE);
     }
 
     /// The names of the columns and the rows, the number of rows changed, or the error. Rows of a query

@@ -260,15 +260,14 @@ public final class CommonTables {
         }
     }
 
-    private static List<OutputColumn> united(List<OutputColumn> base, List<OutputColumn> step) {
+    private List<OutputColumn> united(List<OutputColumn> base, List<OutputColumn> step) {
         List<OutputColumn> columns = new ArrayList<>();
         for (OutputColumn column : base) {
             columns.add(
                     column.withDeclared(
                             DeclaredType.common(
-                                    List.of(
-                                            column.declared(),
-                                            step.get(columns.size()).declared()))));
+                                    List.of(column.declared(), step.get(columns.size()).declared()),
+                                    binding.context().schema())));
         }
         return columns;
     }

@@ -42,7 +42,9 @@ final class CompoundBinder {
             Binding binding = expressions.binding();
             binding.declare(
                     compound,
-                    DeclaredType.common(results.stream().map(binding::declaredType).toList()));
+                    DeclaredType.common(
+                            results.stream().map(binding::declaredType).toList(),
+                            binding.context().schema()));
         }
         return bound;
     }
@@ -232,7 +234,8 @@ final class CompoundBinder {
         Binding binding = expressions.binding();
         binding.declare(
                 query,
-                DeclaredType.PLAIN.withCollation(binding.declaredType(query.query()).collation()));
+                binding.declaredType(query.query())
+                        .withoutStructure(element, binding.context().schema()));
         SqlType plain = element.withTypmod(-1);
         SqlType type = plain.kind() == TypeKind.ARRAY ? plain : SqlType.arrayOf(plain);
         if (type == null) {

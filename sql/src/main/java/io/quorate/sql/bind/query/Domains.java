@@ -1,11 +1,15 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.BoundStatement.BoundQuery;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.DomainValue.PartCheck;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.CheckDescriptor;
@@ -27,7 +31,12 @@ import org.jspecify.annotations.Nullable;
 /// Binds what domains ask of their values.
 public final class Domains {
     private static final Set<String> ROW_FILLERS =
-            Set.of("populate_record", "json_populate_record", "jsonb_populate_record");
+            Set.of(
+                    "populate_record",
+                    "json_populate_record",
+                    "jsonb_populate_record",
+                    "json_populate_recordset",
+                    "jsonb_populate_recordset");
 
     private final Binding binding;
 
@@ -42,6 +51,34 @@ public final class Domains {
     /// Whether it calls a function that reads the fields of a row from text, without regard to their domains.
     static boolean fillsRow(Expr value) {
         return value instanceof Expr.Call call && ROW_FILLERS.contains(call.callee().name());
+    }
+
+    /// The result of a call that [#fillsRow]. It has the declared type of the first argument.
+    Expr filled(Expression written, Expr call) {
+        Expression base =
+                switch (written) {
+                    case Expression.FunctionCall function when !function.arguments().isEmpty() ->
+                            function.arguments().getFirst().value();
+                    case Expression.BinaryOperator operator -> operator.left();
+                    default -> written;
+                };
+        return checked(call, binding.declaredType(base).domain());
+    }
+
+    /// The query that fails if a domain refuses one of the statement's parameters.
+    public BoundQuery parameterChecks(DeclaredParameters declared) {
+        List<Expr> checks = new ArrayList<>();
+        for (int i = 0; i < declared.types().size(); i++) {
+            Expr check = checked(binding.parameters().reference(i + 1), declared.domainOf(i));
+            if (check instanceof Expr.DomainValue) {
+                checks.add(check);
+            }
+        }
+        return new BoundQuery(
+                new Rel.Project(Rel.Values.ONE_ROW, checks),
+                checks.stream().map(check -> OutputColumn.computed("value", check.type())).toList(),
+                binding.parameters().finished(),
+                false);
     }
 
     /// A value for a column, which may be of a domain or have parts that are.

@@ -11,6 +11,7 @@ import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.bind.resolve.UntypedMatch;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
@@ -115,7 +116,9 @@ public final class ExpressionBinder {
                 };
         binding.record(found -> found.bound(expression, bound));
         Expr finished = CollationBinder.finished(expression, bound, binding);
-        return Domains.fillsRow(bound) ? new Domains(binding).checked(finished, 0) : finished;
+        return Domains.fillsRow(bound)
+                ? new Domains(binding).filled(expression, finished)
+                : finished;
     }
 
     List<Expr> bindAll(List<Expression> expressions) {
@@ -153,9 +156,7 @@ public final class ExpressionBinder {
                             SqlType.BIT);
             case Expression.Parameter parameter -> {
                 VariableReferences variables = VariableReferences.of(this);
-                yield variables == null
-                        ? binding.parameters().reference(parameter.number())
-                        : variables.numbered(parameter);
+                yield variables == null ? parameter(parameter) : variables.numbered(parameter);
             }
             case Expression.ColumnReference column -> column(column);
             case Expression.Star star -> rows.wholeRow(star);
@@ -174,6 +175,15 @@ public final class ExpressionBinder {
             case Expression.Indirection indirection -> rows.indirection(indirection);
             case Expression.FunctionCall call -> call(call);
         };
+    }
+
+    private Expr parameter(Expression.Parameter written) {
+        Expr reference = binding.parameters().reference(written.number());
+        long domain = binding.parameters().domainOf(written.number() - 1);
+        if (domain != 0) {
+            binding.declare(written, DeclaredType.ofDomain(domain, binding.context().schema()));
+        }
+        return reference;
     }
 
     private Expr call(Expression.FunctionCall call) {
@@ -233,6 +243,13 @@ public final class ExpressionBinder {
                 && binary.right() instanceof Compound.ScalarQuery right) {
             return conditions.rowAndQuery(
                     binary.operator(), left, right.query(), binary.position());
+        }
+        if (UntypedMatch.mayBe(binary)) {
+            // The literals choose the operator, so no cached plan may leave them open.
+            List<Expr> operands =
+                    binding.literals()
+                            .closed(() -> bindAll(List.of(binary.left(), binary.right())));
+            return UntypedMatch.bind(binary, operands.getFirst(), operands.getLast(), binding);
         }
         return operators.infix(
                 binary.operator(), bind(binary.left()), bind(binary.right()), binary.position());
@@ -337,6 +354,20 @@ public final class ExpressionBinder {
     private Scope.@Nullable Column findInScope(Expression.ColumnReference reference) {
         List<String> parts = reference.parts();
         int position = reference.position();
+        if (parts.size() > 1
+                && binding.bindsDefinition()
+                && BoundSql.columnIndex(reference.last()) >= 0) {
+            List<Scope.Column> all =
+                    Selection.columnsOf(
+                            new Expression.Star(parts.subList(0, parts.size() - 1), position),
+                            scope);
+            int index = BoundSql.columnIndex(reference.last());
+            // A column may really have such a name.
+            if (index < all.size()
+                    && all.stream().noneMatch(each -> each.name().equals(reference.last()))) {
+                return all.get(index);
+            }
+        }
         return switch (parts.size()) {
             case 1 -> scope.find(parts.getFirst(), position);
             case 2 -> scope.find(null, parts.get(0), parts.get(1), position);

@@ -33,7 +33,6 @@ import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Collation;
-import io.quorate.sql.type.collation.Derivation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -64,7 +63,8 @@ final class FunctionTableBinder {
         List<OutputColumn> columns = new ArrayList<>();
         for (TableExpression.TableFunction function : functions) {
             Expr call = call(function, expressions);
-            for (Expr argument : call.children()) {
+            Expr unchecked = call instanceof Expr.DomainValue domain ? domain.operand() : call;
+            for (Expr argument : unchecked.children()) {
                 Selection.refuseSets(List.of(List.of(argument)), "arguments", table.position());
             }
             Expr row = new Expr.ColumnRef(calls.size(), call.type());
@@ -98,10 +98,12 @@ final class FunctionTableBinder {
                             ? alias.name().text()
                             : OutputNames.of(function.call());
             values.add(row);
-            Derivation collation = binding.declaredType(function.call()).collation();
+            DeclaredType declared =
+                    binding.declaredType(function.call())
+                            .withoutStructure(call.type(), binding.context().schema());
             columns.add(
                     OutputColumn.computed(resultName(call, name), call.type())
-                            .withDeclared(DeclaredType.PLAIN.withCollation(collation)));
+                            .withDeclared(declared));
         }
         if (table.ordinality()) {
             refuseDefinitions(table);

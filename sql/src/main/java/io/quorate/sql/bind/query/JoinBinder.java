@@ -123,7 +123,9 @@ final class JoinBinder {
         SqlType type = common.withTypmod(CommonType.typmod(types, common));
         Expr first = coercer.toCommon(left.expr(), type, "JOIN/USING", position);
         Expr second = coercer.toCommon(right.expr(), type, "JOIN/USING", position);
-        DeclaredType both = DeclaredType.common(List.of(left.declared(), right.declared()));
+        DeclaredType both =
+                DeclaredType.common(
+                        List.of(left.declared(), right.declared()), binding.context().schema());
         DeclaredType declared =
                 kind == JoinKind.FULL
                         ? both.ofColumn()

@@ -21,6 +21,7 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Compound;
@@ -34,6 +35,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds a query: WITH, the body, ORDER BY, LIMIT.
@@ -219,11 +222,18 @@ public final class QueryBinder {
             List<SqlType> ofColumn = rows.stream().map(row -> row.get(column).type()).toList();
             SqlType type = commonType(ofColumn, settled, "VALUES", values.position());
             types.add(type);
+            Schema schema = binding.context().schema();
             DeclaredType declared =
                     DeclaredType.common(
-                            expanded.stream()
-                                    .map(row -> binding.declaredType(row.elements().get(column)))
-                                    .toList());
+                            IntStream.range(0, rows.size())
+                                    .mapToObj(row ->
+                                            binding.declaredType(
+                                                            expanded.get(row)
+                                                                    .elements()
+                                                                    .get(column))
+                                                    .converted(ofColumn.get(row), type, schema))
+                                    .toList(),
+                            schema);
             new Derivations(binding).requireOneExplicit(declared.collation(), values.position());
             columns.add(
                     OutputColumn.computed("column" + (i + 1), type)
@@ -288,11 +298,16 @@ public final class QueryBinder {
             List<OutputColumn> before = columns;
             columns = new ArrayList<>();
             for (int i = 0; i < types.size(); i++) {
+                Schema schema = binding.context().schema();
+                SqlType type = types.get(i);
                 DeclaredType declared =
                         DeclaredType.common(
-                                List.of(
-                                        before.get(i).declared(),
-                                        right.columns().get(i).declared()));
+                                Stream.of(before.get(i), right.columns().get(i))
+                                        .map(each ->
+                                                each.declared()
+                                                        .converted(each.type(), type, schema))
+                                        .toList(),
+                                schema);
                 Derivations derivations = new Derivations(binding);
                 derivations.requireOneExplicit(declared.collation(), position);
                 if (!operation.all() || operation.kind() != Query.SetKind.UNION) {

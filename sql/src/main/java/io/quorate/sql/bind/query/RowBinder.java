@@ -17,7 +17,9 @@ import io.quorate.sql.stored.RangeEntry;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Binds row constructors, the whole rows of FROM items, and access to their fields.
@@ -90,9 +92,16 @@ final class RowBinder {
     }
 
     private void addColumns(Expression.Star star, List<Expression> elements) {
-        for (Scope.Column column : expressions.columnsOf(star)) {
+        List<Scope.Column> columns = expressions.columnsOf(star);
+        Map<String, Integer> uses = new HashMap<>();
+        columns.forEach(column -> uses.merge(column.name(), 1, Integer::sum));
+        for (int i = 0; i < columns.size(); i++) {
+            Scope.Column column = columns.get(i);
             List<String> parts = new ArrayList<>(star.qualifier());
-            parts.add(column.name());
+            parts.add(
+                    uses.getOrDefault(column.name(), 0) > 1
+                            ? BoundSql.columnName(i)
+                            : column.name());
             elements.add(new Expression.ColumnReference(parts, star.position()));
             binding.pin(elements.getLast(), column);
         }
@@ -241,7 +250,7 @@ final class RowBinder {
                 value =
                         new SubscriptBinder(expressions, coercer)
                                 .bind(value, rest.subList(0, steps), indirection.base().position());
-                declared = DeclaredType.PLAIN.withCollation(declared.collation());
+                declared = declared.withoutStructure(value.type(), binding.context().schema());
             }
             rest = rest.subList(steps, rest.size());
         }

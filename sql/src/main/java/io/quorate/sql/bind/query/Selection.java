@@ -12,10 +12,10 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SetFunctions;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.type.RowTypes;
-import io.quorate.sql.type.collation.Derivation;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +65,8 @@ public final class Selection {
         Binding binding = expressions.binding();
         DeclaredType declared = binding.declaredType(written.base());
         if (value instanceof Expr.Row row) {
-            return columns(
-                    row, declared.fieldsOf(row.type(), binding.context().schema()), position);
+            Schema schema = binding.context().schema();
+            return columns(row, declared.fieldsOf(row.type(), schema), schema, position);
         }
         List<OutputColumn> fields = RowBinder.fieldsOf(value, declared, binding, position);
         List<Output> outputs = new ArrayList<>();
@@ -83,16 +83,19 @@ public final class Selection {
         return outputs;
     }
 
-    private static List<Output> columns(Expr.Row row, List<OutputColumn> fields, int position) {
+    private static List<Output> columns(
+            Expr.Row row, List<OutputColumn> fields, Schema schema, int position) {
         List<Output> outputs = new ArrayList<>();
         for (int i = 0; i < row.children().size(); i++) {
             Expr child = row.children().get(i);
             String name = row.names().isEmpty() ? "f" + (i + 1) : row.names().get(i);
             DeclaredType declared =
-                    DeclaredType.PLAIN.withCollation(
-                            fields.isEmpty()
-                                    ? Derivation.DEFAULT
-                                    : fields.get(i).declared().collation().ofColumn());
+                    fields.isEmpty()
+                            ? DeclaredType.PLAIN
+                            : fields.get(i)
+                                    .declared()
+                                    .ofColumn()
+                                    .withoutStructure(child.type(), schema);
             outputs.add(
                     new Output(
                             child,

@@ -14,6 +14,7 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.parse.ast.Compound;
@@ -64,12 +65,37 @@ public final class CollationBinder {
 
     /// Derives the collation of an expression that has just been bound, and returns what computes it.
     public static Expr finished(Expression written, Expr bound, Binding binding) {
+        if (DeclaredType.isAnonymous(bound.type())) {
+            new CollationBinder(binding).noteHiddenLocales(written, bound);
+        }
         if (!binding.hasCollations() && !usesNamedRows(written, bound)) {
             return bound;
         }
         CollationBinder binder = new CollationBinder(binding);
         binder.derivations.derive(written, bound.type());
         return binder.lowered(written, bound);
+    }
+
+    /// Arrays and polymorphic functions pass records on without the collations of their fields.
+    private void noteHiddenLocales(Expression written, Expr bound) {
+        Schema schema = binding.context().schema();
+        if (binding.declaredType(written).equals(DeclaredType.PLAIN)
+                && (derivations.parts(written).stream().anyMatch(this::hasFieldLocale)
+                        || bound.children().stream()
+                                .anyMatch(child ->
+                                        DeclaredType.PLAIN.hasLocale(
+                                                uncast(child).type(), schema)))) {
+            binding.declare(written, DeclaredType.OPAQUE);
+        }
+    }
+
+    private boolean hasFieldLocale(Expression part) {
+        // A cast binds the elements of its array, but not the array itself.
+        return part instanceof Compound.ArrayConstructor array
+                ? array.elements().stream().anyMatch(this::hasFieldLocale)
+                : binding.declaredType(part)
+                        .withCollation(Derivation.DEFAULT)
+                        .hasLocale(SqlType.RECORD, binding.context().schema());
     }
 
     /// Their collations are known from their type alone.
@@ -322,6 +348,11 @@ public final class CollationBinder {
     private List<@Nullable IcuLocale> fieldLocales(List<Side> sides, int position) {
         List<Derivation> merged = new ArrayList<>();
         for (Side side : sides) {
+            if (side.declared().hidesLocale()) {
+                throw Errors.unsupported(
+                                "ordering records whose fields have unknown collations", position)
+                        .withHint("Order by the fields, or cast the record to a composite type.");
+            }
             List<OutputColumn> fields =
                     side.declared()
                             .fieldsOf(

@@ -83,7 +83,7 @@ public record Derivations(Binding binding) {
         return all;
     }
 
-    private List<Expression> parts(Expression written) {
+    List<Expression> parts(Expression written) {
         return switch (written) {
             case Expression.Cast cast -> List.of(cast.operand());
             case Expression.UnaryOperator unary -> List.of(unary.operand());

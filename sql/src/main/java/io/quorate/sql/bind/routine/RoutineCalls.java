@@ -318,9 +318,8 @@ public final class RoutineCalls {
                                 domain);
             } else if (value instanceof Expr.Constant
                     || value instanceof Expr.Row
-                    || (value instanceof Expr.Parameter
-                            && binding.parameters().variables() == null)) {
-                // A row that is made for this call, or read from a literal or from the client.
+                    || (value instanceof Expr.Parameter open && binding.literals().has(open))) {
+                // A row that is made for this call, or read from a literal.
                 value = expressions.checked(value, 0);
             }
             types.add(type.sameTypeAs(SqlType.RECORD) ? value.type() : type);
@@ -341,6 +340,9 @@ public final class RoutineCalls {
                             : DeclaredType.ofDomain(domain, schema));
         } else if (routine.outputs().size() > 1) {
             CollationBinder.declareFields(call, outputs(routine, signature), binding);
+        } else if (DeclaredType.isAnonymous(signature.resultType())) {
+            // Only the body knows the fields, and only when it runs.
+            binding.declare(call, DeclaredType.OPAQUE);
         }
         return new Found(
                 routine,
@@ -363,7 +365,10 @@ public final class RoutineCalls {
                             : DeclaredDomains.collationOf(declared, schema);
             outputs.add(
                     OutputColumn.computed(field.name(), field.type())
-                            .withDeclared(DeclaredType.of(0, collation)));
+                            .withDeclared(
+                                    DeclaredType.isAnonymous(field.type())
+                                            ? DeclaredType.OPAQUE
+                                            : DeclaredType.of(0, collation)));
         }
         return outputs;
     }

@@ -205,6 +205,11 @@ public final class Binding {
         return (outer != null && inlined.isEmpty()) || readsOlderText;
     }
 
+    /// Whether the text is a definition, stored or on its way there.
+    public boolean bindsDefinition() {
+        return bindsNewDefinition || readsStoredQuery();
+    }
+
     /// Binds a default, check or index expression as a client wrote it.
     public <T> T asNewDefinition(Supplier<T> work) {
         boolean before = bindsNewDefinition;

@@ -15,6 +15,7 @@ public final class ParameterTypes {
     /// The protocol counts parameters in 16 bits.
     private static final int NUMBER_MAX = 65_535;
 
+    private final DeclaredParameters declared;
     private final List<@Nullable SqlType> types;
 
     /// Null unless the statement is in a routine's body.
@@ -52,7 +53,12 @@ public final class ParameterTypes {
     }
 
     public ParameterTypes(List<@Nullable SqlType> declared) {
-        this.types = new ArrayList<>(declared);
+        this(DeclaredParameters.of(declared));
+    }
+
+    public ParameterTypes(DeclaredParameters declared) {
+        this.declared = declared;
+        this.types = new ArrayList<>(declared.types());
         types.replaceAll(type -> type != null && type.sameTypeAs(SqlType.UNKNOWN) ? null : type);
     }
 
@@ -68,6 +74,11 @@ public final class ParameterTypes {
         }
         SqlType type = types.get(number - 1);
         return new Expr.Parameter(number - 1, type == null ? SqlType.UNKNOWN : type);
+    }
+
+    /// See [DeclaredParameters#domainOf].
+    public long domainOf(int index) {
+        return declared.domainOf(index);
     }
 
     /// Gives an unknown parameter its type. 42P08 where another place gave it another.

@@ -4,10 +4,12 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.TypedDatum;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,30 +21,55 @@ final class DomainChecks {
     /// @param parts in the order of its part checks
     static Evaluator evaluator(
             Expr.DomainValue domain, Evaluator operand, Evaluator[] conditions, Evaluator[] parts) {
+        if (!Exprs.returnsSet(domain)) {
+            return (frame, row) ->
+                    checked(frame, operand.evaluate(frame, row), domain, conditions, parts);
+        }
         return (frame, row) -> {
-            Object value = operand.evaluate(frame, row);
-            for (int i = 0; i < parts.length; i++) {
-                checkPart(frame, value, domain.parts().get(i).field(), parts[i]);
+            if (!(operand.evaluate(frame, row) instanceof Iterator<?> set)) {
+                return null;
             }
-            if (value == null && domain.notNull()) {
-                throw new QuorateException(
-                        ErrorCode.NOT_NULL_VIOLATION,
-                        "domain " + domain.name() + " does not allow null values");
-            }
-            @Nullable Object[] values = {value};
-            for (int i = 0; i < conditions.length; i++) {
-                if (Boolean.FALSE.equals(conditions[i].evaluate(frame, values))) {
-                    throw new QuorateException(
-                            ErrorCode.CHECK_VIOLATION,
-                            "value for domain "
-                                    + domain.name()
-                                    + " violates check constraint \""
-                                    + domain.checks().get(i).name()
-                                    + "\"");
+            return new Iterator<@Nullable Object>() {
+                @Override
+                public boolean hasNext() {
+                    return set.hasNext();
                 }
-            }
-            return value;
+
+                @Override
+                public @Nullable Object next() {
+                    return checked(frame, set.next(), domain, conditions, parts);
+                }
+            };
         };
+    }
+
+    private static @Nullable Object checked(
+            Frame frame,
+            @Nullable Object value,
+            Expr.DomainValue domain,
+            Evaluator[] conditions,
+            Evaluator[] parts) {
+        for (int i = 0; i < parts.length; i++) {
+            checkPart(frame, value, domain.parts().get(i).field(), parts[i]);
+        }
+        if (value == null && domain.notNull()) {
+            throw new QuorateException(
+                    ErrorCode.NOT_NULL_VIOLATION,
+                    "domain " + domain.name() + " does not allow null values");
+        }
+        @Nullable Object[] values = {value};
+        for (int i = 0; i < conditions.length; i++) {
+            if (Boolean.FALSE.equals(conditions[i].evaluate(frame, values))) {
+                throw new QuorateException(
+                        ErrorCode.CHECK_VIOLATION,
+                        "value for domain "
+                                + domain.name()
+                                + " violates check constraint \""
+                                + domain.checks().get(i).name()
+                                + "\"");
+            }
+        }
+        return value;
     }
 
     private static void checkPart(Frame frame, @Nullable Object value, int field, Evaluator check) {

@@ -1,7 +1,7 @@
 package io.quorate.sql.exec.row;
 
 import io.quorate.common.env.Cancellation;
-import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -18,7 +18,7 @@ public final class SetOperators {
     private SetOperators() {}
 
     static boolean returnsSet(Scalar scalar) {
-        return scalar.expr() instanceof Expr.Call call && call.callee().returnsSet();
+        return Exprs.returnsSet(scalar.expr());
     }
 
     /// The rows of a call: of the set it returns, or the one value.

@@ -23,6 +23,7 @@ import io.quorate.sql.type.Types;
 import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -38,6 +39,7 @@ public final class Functions {
     private final Map<Integer, Routine> byOid;
     private final Map<String, List<Routine>> byName;
     private final Operators operators;
+    private final BitSet versionTwoOids = Tables.versionTwoOids();
 
     private Functions(Map<Integer, Routine> byOid, List<SqlOperator> operators) {
         this.byOid = byOid;
@@ -46,6 +48,11 @@ public final class Functions {
             byName.computeIfAbsent(routine.name(), name -> new ArrayList<>()).add(routine);
         }
         this.operators = new Operators(operators);
+    }
+
+    /// Whether it is the oid of a built-in routine that nodes of cluster version 2 may lack.
+    public boolean isAfterVersionTwo(int oid) {
+        return byOid.containsKey(oid) && !versionTwoOids.get(oid);
     }
 
     /// All that is built in. Reads the data files: make it once per process.

@@ -1,6 +1,7 @@
 package io.quorate.sql.parse.print;
 
 import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Query.GroupingElement;
@@ -285,6 +286,19 @@ final class QueryPrinter {
         out.add(bound.kind().name().replace('_', ' '));
     }
 
+    /// FROM takes no `::`.
+    private void call(Expression call) {
+        if (call instanceof Expression.Cast cast) {
+            out.add("CAST(")
+                    .expression(cast.operand())
+                    .add(" AS ")
+                    .add(TypePrinter.print(cast.type()))
+                    .add(")");
+        } else {
+            out.expression(call);
+        }
+    }
+
     private void function(FunctionTable table) {
         out.add(table.lateral() ? "LATERAL " : "");
         List<ColumnType> columns = List.of();
@@ -293,7 +307,7 @@ final class QueryPrinter {
                     .list(
                             table.functions(),
                             function -> {
-                                out.expression(function.call());
+                                call(function.call());
                                 if (!function.columns().isEmpty()) {
                                     out.add(" AS ");
                                     columnTypes(function.columns());
@@ -301,7 +315,7 @@ final class QueryPrinter {
                             })
                     .add(")");
         } else {
-            out.expression(table.functions().getFirst().call());
+            call(table.functions().getFirst().call());
             columns = table.functions().getFirst().columns();
         }
         out.add(table.ordinality() ? " WITH ORDINALITY" : "");

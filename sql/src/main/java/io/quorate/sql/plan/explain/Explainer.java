@@ -14,6 +14,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.ObjectNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -38,8 +39,8 @@ final class Explainer {
     }
 
     /// @param verbose whether the columns of each step are told
-    static PlanStep explain(PlanNode root, boolean verbose) {
-        return new Explainer(verbose, ExprText.Constants.SHOWN).step(root, "");
+    static PlanStep explain(PlanNode root, boolean verbose, ObjectNames names) {
+        return new Explainer(verbose, new ExprText.Constants(false, names)).step(root, "");
     }
 
     static PlanStep withoutConstants(PlanNode root) {

@@ -6,8 +6,7 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.function.collation.CollationFunction;
-import io.quorate.sql.textsearch.BuiltIns;
-import io.quorate.sql.textsearch.Configuration;
+import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -26,11 +25,10 @@ final class ExprText {
     private final Function<Expr.Subquery, String> subqueryNames;
     private final Constants constants;
 
-    enum Constants {
-        SHOWN,
-
+    /// @param names for the constants of the `reg…` types and enums
+    record Constants(boolean areHidden, ObjectNames names) {
         /// Each is a `?`, and long expressions are cut: nested projections can double their length at every step.
-        HIDDEN
+        static final Constants HIDDEN = new Constants(true, ObjectNames.NONE);
     }
 
     private ExprText(
@@ -53,7 +51,7 @@ final class ExprText {
             Function<Expr.Subquery, String> subqueryNames,
             Constants constants) {
         String text = new ExprText(names, subqueryNames, constants).text(expr);
-        return constants == Constants.HIDDEN && text.length() > HIDDEN_CHARS_MAX
+        return constants.areHidden() && text.length() > HIDDEN_CHARS_MAX
                 ? text.substring(0, text.offsetByCodePoints(HIDDEN_CHARS_MAX + 1, -1)) + " ..."
                 : text;
     }
@@ -61,9 +59,7 @@ final class ExprText {
     private String text(Expr expr) {
         return switch (expr) {
             case Expr.Constant constant ->
-                    constants == Constants.HIDDEN
-                            ? "?"
-                            : constant(constant.value(), constant.type());
+                    constants.areHidden() ? "?" : constant(constant.value(), constant.type());
             case Expr.ColumnRef column ->
                     column.slot() < names.size() ? names.get(column.slot()) : "#" + column.slot();
             case Expr.Correlated correlated -> "$" + correlated.index();
@@ -258,16 +254,12 @@ final class ExprText {
                 .collect(Collectors.joining(", "));
     }
 
-    private static String constant(@Nullable Object value, SqlType type) {
+    private String constant(@Nullable Object value, SqlType type) {
         if (value == null) {
             return "NULL::" + type.format();
         }
-        Configuration builtIn =
-                type.sameTypeAs(SqlType.REGCONFIG) ? BuiltIns.configuration((Long) value) : null;
         String text =
-                builtIn == null
-                        ? TypeText.encode(type, value, SessionFormat.DEFAULT)
-                        : builtIn.name();
+                TypeText.encode(type, value, SessionFormat.DEFAULT.withNames(constants.names()));
         TypeKind kind = type.kind();
         if (kind == TypeKind.BOOL) {
             return text.equals("t") ? "true" : "false";

@@ -3,6 +3,7 @@ package io.quorate.sql.plan.explain;
 import io.quorate.sql.json.JsonFormat;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.type.ObjectNames;
 import io.quorate.txn.api.Transaction.Effort;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,8 +26,9 @@ public final class PlanJson {
     }
 
     /// The object of the plan's root, for [#document].
-    public static String steps(PhysicalPlan plan, PlanPrinter.Style style, @Nullable Meter meter) {
-        PlanStep root = Explainer.explain(plan.root(), style.verbose());
+    public static String steps(
+            PhysicalPlan plan, PlanPrinter.Style style, @Nullable Meter meter, ObjectNames names) {
+        PlanStep root = Explainer.explain(plan.root(), style.verbose(), names);
         StringBuilder out = new StringBuilder();
         write(new PlanJson(style, meter).step(root, ""), 2, out);
         return out.toString();

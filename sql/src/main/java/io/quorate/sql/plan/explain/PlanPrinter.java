@@ -2,6 +2,7 @@ package io.quorate.sql.plan.explain;
 
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.type.ObjectNames;
 import io.quorate.txn.api.Transaction.Effort;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +27,10 @@ public final class PlanPrinter {
     }
 
     /// @param meter of the run that was measured, if one was
-    public static List<String> text(PhysicalPlan plan, Style style, @Nullable Meter meter) {
+    public static List<String> text(
+            PhysicalPlan plan, Style style, @Nullable Meter meter, ObjectNames names) {
         PlanPrinter printer = new PlanPrinter(style, meter);
-        printer.step(Explainer.explain(plan.root(), style.verbose()), 0, true);
+        printer.step(Explainer.explain(plan.root(), style.verbose(), names), 0, true);
         return List.copyOf(printer.lines);
     }
 

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
@@ -83,7 +84,7 @@ public final class CopyStatements {
                         : planner.plan(
                                 CopyFilter.query(where, target.table(), target.columns()),
                                 schema,
-                                target.types());
+                                DeclaredParameters.of(target.types()));
         return new CopyIn(
                 session,
                 context,
@@ -114,7 +115,7 @@ public final class CopyStatements {
     private CompiledPlan planInsert(CopyIn.Target target, CopyOptions options, Schema schema) {
         options.requireColumns(target.names(), name -> target.table().column(name) != null);
         Statement insert = Statements.insertParameters(nameOf(target.named()), target.names());
-        CompiledPlan plan = planner.plan(insert, schema, target.types());
+        CompiledPlan plan = planner.plan(insert, schema, DeclaredParameters.of(target.types()));
         if (session.principal().isLimitedByPolicies(target.table())) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
@@ -175,7 +176,7 @@ public final class CopyStatements {
                     case UtilityStatement.CopySource.Table table ->
                             transactions.resolve(schema, seen -> selectOf(table, seen));
                 };
-        CompiledPlan plan = planner.plan(query, schema, List.of());
+        CompiledPlan plan = planner.plan(query, schema, DeclaredParameters.NONE);
         options.requireColumns(
                 plan.physical().columns().stream().map(OutputColumn::name).toList(),
                 name ->

@@ -43,6 +43,8 @@ record Candidate(
         if (bytes > BYTES_MAX
                 // It locks only the rows that are fetched.
                 || (isQuery && (physical.writes() || nested.writes()) && invocation.rowsMax() > 0)
+                // A delegate would get the base types, and unchecked values of later statements.
+                || handle.hasDomains(schema)
                 || !areSupported(parameters)
                 || !areSupported(columns)
                 || !handle.readsAlike(format)

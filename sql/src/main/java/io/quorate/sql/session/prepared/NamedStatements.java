@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SystemView.PreparedStatement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,13 +17,7 @@ public final class NamedStatements {
 
     /// @param text what was sent
     /// @param micros when; microseconds since 2000-01-01 UTC
-    /// @param domains see [#domainsOf]
-    private record Named(
-            StatementHandle handle,
-            String text,
-            long micros,
-            boolean fromSql,
-            List<Long> domains) {}
+    private record Named(StatementHandle handle, String text, long micros, boolean fromSql) {}
 
     public NamedStatements(SessionMemory memory) {
         this.memory = memory;
@@ -39,25 +34,8 @@ public final class NamedStatements {
 
     public void add(
             String name, StatementHandle handle, String text, long micros, boolean fromSql) {
-        add(name, new Named(handle, text, micros, fromSql, List.of()));
-    }
-
-    /// For PREPARE.
-    public void add(
-            String name, StatementHandle handle, String text, long micros, List<Long> domains) {
-        add(name, new Named(handle, text, micros, true, domains));
-    }
-
-    private void add(String name, Named named) {
-        memory.keepNamed(
-                named.handle(), (long) name.length() + named.text().length(), named.fromSql());
-        all.put(name, named);
-    }
-
-    /// For each parameter type that PREPARE named: the oid of a domain or of an array of one, or 0.
-    public List<Long> domainsOf(String name) {
-        Named named = all.get(name);
-        return named == null ? List.of() : named.domains();
+        memory.keepNamed(handle, (long) name.length() + text.length(), fromSql);
+        all.put(name, new Named(handle, text, micros, fromSql));
     }
 
     public @Nullable StatementHandle find(String name) {
@@ -98,7 +76,7 @@ public final class NamedStatements {
                             name,
                             named.text(),
                             named.micros(),
-                            handle.parameters(),
+                            Arrays.stream(handle.parameterTypes()).asLongStream().boxed().toList(),
                             named.fromSql(),
                             handle.choice().genericRuns(),
                             handle.choice().customRuns()));

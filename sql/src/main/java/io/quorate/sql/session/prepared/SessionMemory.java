@@ -126,7 +126,7 @@ public final class SessionMemory implements AutoCloseable {
         long columns =
                 (long) handle.columns().size()
                         + handle.parameters().size()
-                        + handle.declaredTypes().size();
+                        + handle.declaredTypes().types().size();
         long bytes =
                 STATEMENT_BYTES
                         + 2 * characters

@@ -7,6 +7,8 @@ import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session.ScriptStatement;
+import io.quorate.sql.bind.scope.DeclaredParameters;
+import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.monitor.NormalizedStatement;
@@ -21,6 +23,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A prepared statement: its tree and, for one that reads or changes rows, the plan made for the last
@@ -31,7 +34,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     // Read from the text when first asked for.
     private @Nullable Statement statement;
     private final String text;
-    private final List<@Nullable SqlType> declaredTypes;
+    private DeclaredParameters declaredTypes;
     private final boolean returnsRows;
     private List<ResultColumn> columns;
     private final @Nullable Object[] literals;
@@ -46,6 +49,9 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     private int @Nullable [] parameterOids;
 
     private @Nullable CompiledPlan plan;
+
+    /// Null until the parameters are first checked.
+    private @Nullable CompiledPlan parameterChecks;
 
     private List<String> plannedPath = List.of();
     private final PlanChoice choice = new PlanChoice();
@@ -78,7 +84,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
             SessionScope session,
             Statement statement,
             String text,
-            List<@Nullable SqlType> declaredTypes,
+            DeclaredParameters declaredTypes,
             CompiledPlan plan) {
         StatementHandle handle =
                 new StatementHandle(
@@ -99,7 +105,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     static StatementHandle ofKnown(
             SessionScope session,
             String text,
-            List<@Nullable SqlType> declaredTypes,
+            DeclaredParameters declaredTypes,
             CachedPlan known,
             @Nullable Object[] literals) {
         CompiledPlan plan = known.plan();
@@ -127,7 +133,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         return new StatementHandle(
                 statement,
                 text,
-                List.of(),
+                DeclaredParameters.NONE,
                 columns != null,
                 columns == null ? List.of() : columnsOf(session, columns),
                 null,
@@ -135,13 +141,14 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     }
 
     public static StatementHandle empty() {
-        return new StatementHandle(null, "", List.of(), false, List.of(), null, NO_LITERALS);
+        return new StatementHandle(
+                null, "", DeclaredParameters.NONE, false, List.of(), null, NO_LITERALS);
     }
 
     private StatementHandle(
             @Nullable Statement statement,
             String text,
-            List<@Nullable SqlType> declaredTypes,
+            DeclaredParameters declaredTypes,
             boolean returnsRows,
             List<ResultColumn> columns,
             @Nullable CachedPlan known,
@@ -211,11 +218,12 @@ public final class StatementHandle implements Prepared, ScriptStatement {
 
     /// For DECLARE and EXPLAIN, whose parameters are those of the statement inside them.
     public void inheritParameters(StatementHandle inner) {
-        declareParameters(inner.parameterTypes);
+        declareParameters(inner.declaredTypes, inner.parameterTypes);
     }
 
     /// For a statement without a plan.
-    public void declareParameters(List<SqlType> types) {
+    public void declareParameters(DeclaredParameters declared, List<SqlType> types) {
+        declaredTypes = declared;
         parameterTypes = types;
         parameterOids = null;
     }
@@ -249,6 +257,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         plan = null;
         bound = null;
         known = null;
+        parameterChecks = null;
     }
 
     /// Frees the syntax tree of a statement that is all of its text. False if it had none.
@@ -329,8 +338,35 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         return nanos;
     }
 
-    List<@Nullable SqlType> declaredTypes() {
+    DeclaredParameters declaredTypes() {
         return declaredTypes;
+    }
+
+    /// The types of all parameters, with the domains that were declared.
+    public DeclaredParameters settledTypes() {
+        return declaredTypes.withTypes(parameterTypes);
+    }
+
+    /// Whether a parameter was declared with a domain, or has one in a field or element.
+    public boolean hasDomains(Schema schema) {
+        for (int i = 0; i < parameterTypes.size(); i++) {
+            SqlType type = parameterTypes.get(i);
+            SqlType scalar = Objects.requireNonNullElse(type.element(), type);
+            if (declaredTypes.domainOf(i) != 0
+                    || (scalar.hasKnownFields()
+                            && !DeclaredDomains.ofParts(type, 0, schema).isEmpty())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Nullable CompiledPlan parameterChecks() {
+        return parameterChecks;
+    }
+
+    void parameterChecks(CompiledPlan checks) {
+        parameterChecks = checks;
     }
 
     public List<SqlType> parameters() {
@@ -341,7 +377,11 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     public int[] parameterTypes() {
         int[] oids = parameterOids;
         if (oids == null) {
-            oids = parameterTypes.stream().mapToInt(SqlType::oid).toArray();
+            oids = new int[parameterTypes.size()];
+            for (int i = 0; i < oids.length; i++) {
+                long domain = declaredTypes.domainOf(i);
+                oids[i] = domain == 0 ? parameterTypes.get(i).oid() : (int) domain;
+            }
             parameterOids = oids;
         }
         return oids;

@@ -12,6 +12,7 @@ import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Schema;
@@ -23,11 +24,10 @@ import io.quorate.sql.exec.PrunedPlans;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.session.plancache.RecordedNames;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SessionFormat;
-import io.quorate.sql.type.SqlType;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -64,7 +64,7 @@ public final class StatementPlanner {
     }
 
     public StatementHandle prepare(
-            String text, Statement statement, List<@Nullable SqlType> declaredTypes) {
+            String text, Statement statement, DeclaredParameters declaredTypes) {
         return prepare(
                 text,
                 statement,
@@ -77,7 +77,7 @@ public final class StatementPlanner {
     /// @param declared the type OIDs of the parameters, 0 where the statement decides
     public StatementHandle prepareAndCache(
             String sql, Statement statement, int[] declared, CachedPlans cache) {
-        List<@Nullable SqlType> types = session.typesOf(declared);
+        DeclaredParameters types = session.typesOf(declared);
         return prepare(
                 sql,
                 statement,
@@ -98,7 +98,7 @@ public final class StatementPlanner {
     private StatementHandle prepare(
             String text,
             Statement statement,
-            List<@Nullable SqlType> declaredTypes,
+            DeclaredParameters declaredTypes,
             Function<Schema, CompiledPlan> planning) {
         session.transactions().requireUsable();
         session.refreshSchema();
@@ -182,9 +182,28 @@ public final class StatementPlanner {
     }
 
     /// A plan to run now, if the session's role may.
-    public CompiledPlan plan(
-            Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
+    public CompiledPlan plan(Statement statement, Schema schema, DeclaredParameters declaredTypes) {
         return authorize(planUnchecked(statement, schema, declaredTypes));
+    }
+
+    /// The plan that fails if a domain refuses a parameter of the handle.
+    public CompiledPlan parameterChecksOf(StatementHandle handle, Schema schema) {
+        CompiledPlan plan = handle.parameterChecks();
+        if (plan == null || !plan.holdsFor(schema, session.principal())) {
+            Statement query = Statements.selectValues(List.of());
+            plan =
+                    compile(
+                            query,
+                            bind(
+                                    query,
+                                    schema,
+                                    (_, context) ->
+                                            binder.bindParameterChecks(
+                                                    handle.settledTypes(), context)),
+                            null);
+            handle.parameterChecks(plan);
+        }
+        return authorize(plan);
     }
 
     /// A plan that the system runs for itself. It needs no privileges, and sees the rows that policies hide.
@@ -208,7 +227,7 @@ public final class StatementPlanner {
 
     /// A plan that is authorized before each run.
     private CompiledPlan planUnchecked(
-            Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
+            Statement statement, Schema schema, DeclaredParameters declaredTypes) {
         return plan(statement, schema, declaredTypes, OpenLiterals.none());
     }
 
@@ -247,7 +266,7 @@ public final class StatementPlanner {
     private CompiledPlan plan(
             Statement statement,
             Schema schema,
-            List<@Nullable SqlType> declaredTypes,
+            DeclaredParameters declaredTypes,
             OpenLiterals literals) {
         CompiledPlan plan =
                 compile(statement, bind(statement, schema, declaredTypes, literals), null);
@@ -258,14 +277,14 @@ public final class StatementPlanner {
     private Recorded<Binder.Bound> bind(
             Statement statement,
             Schema schema,
-            List<@Nullable SqlType> declaredTypes,
+            DeclaredParameters declaredTypes,
             OpenLiterals literals) {
         return bind(
                 statement,
                 schema,
                 (_, context) -> {
                     // The plan depends on the types of its parameters, which were looked up before.
-                    declaredTypes.stream()
+                    declaredTypes.types().stream()
                             .filter(Objects::nonNull)
                             .forEach(type -> context.schema().typeByOid(type.oid()));
                     return binder.bindWithPrivileges(
@@ -274,7 +293,7 @@ public final class StatementPlanner {
     }
 
     /// The parameters of a statement, unless it is part of a utility statement in a routine.
-    public ParameterTypes parametersOf(List<@Nullable SqlType> declaredTypes) {
+    public ParameterTypes parametersOf(DeclaredParameters declaredTypes) {
         Variables variables = inlined;
         return variables == null
                 ? new ParameterTypes(declaredTypes)
@@ -358,9 +377,7 @@ public final class StatementPlanner {
     }
 
     /// Types that were inferred once stay, so that bound values keep their meaning.
-    private static List<@Nullable SqlType> declaredOf(StatementHandle handle) {
-        return handle.parameters().isEmpty()
-                ? handle.declaredTypes()
-                : new ArrayList<>(handle.parameters());
+    private static DeclaredParameters declaredOf(StatementHandle handle) {
+        return handle.parameters().isEmpty() ? handle.declaredTypes() : handle.settledTypes();
     }
 }

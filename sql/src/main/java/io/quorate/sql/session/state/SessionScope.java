@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
@@ -26,7 +27,6 @@ import io.quorate.sql.textsearch.catalog.TextSearchObject;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -134,11 +134,12 @@ public final class SessionScope {
         return table;
     }
 
-    /// The types of parameters, with null where the statement decides.
-    public List<@Nullable SqlType> typesOf(int[] oids) {
+    /// @param oids the types of parameters, with 0 where the statement decides
+    public DeclaredParameters typesOf(int[] oids) {
         if (oids.length == 0) {
-            return List.of();
+            return DeclaredParameters.NONE;
         }
+        List<Long> domains = new ArrayList<>();
         List<@Nullable SqlType> types = new ArrayList<>();
         for (int oid : oids) {
             SqlType type = oid == 0 ? null : schema().typeByOid(oid);
@@ -146,21 +147,10 @@ public final class SessionScope {
                 throw new QuorateException(
                         ErrorCode.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
             }
-            requireUncollatedParameter(oid);
+            domains.add(DeclaredDomains.oidOf(oid, schema()));
             types.add(type == null || type.oid() == SqlType.UNKNOWN.oid() ? null : type);
         }
-        return types;
-    }
-
-    /// A parameter has its domain's base type, so it would compare in the wrong order.
-    public void requireUncollatedParameter(long typeOid) {
-        if (typeOid != 0
-                && Collation.localeOf(DeclaredDomains.collationOf(typeOid, schema())) != null) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "a parameter cannot have a domain with an ICU collation as its type")
-                    .withHint("Declare it with the base type, and cast it to the domain.");
-        }
+        return new DeclaredParameters(types, domains);
     }
 
     public void notice(Notice notice) {

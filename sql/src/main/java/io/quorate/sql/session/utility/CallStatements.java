@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.ProcedureCall;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.function.Signature;
@@ -40,10 +41,10 @@ final class CallStatements {
 
     /// JDBC declares the parameters for outputs as `void`.
     StatementHandle prepare(
-            String text, UtilityStatement.Call call, List<@Nullable SqlType> declaredTypes) {
-        List<@Nullable SqlType> types = new ArrayList<>(declaredTypes);
+            String text, UtilityStatement.Call call, DeclaredParameters declaredTypes) {
+        List<@Nullable SqlType> types = new ArrayList<>(declaredTypes.types());
         types.replaceAll(type -> SqlType.VOID.equals(type) ? null : type);
-        StatementHandle query = planner.prepare(text, call, types);
+        StatementHandle query = planner.prepare(text, call, declaredTypes.withTypes(types));
         List<OutputColumn> outputs = outputsOf(Check.present(query.outputs(), "it is a query"));
         StatementHandle handle =
                 StatementHandle.ofUtility(session, call, text, outputs.isEmpty() ? null : outputs);
@@ -64,9 +65,7 @@ final class CallStatements {
             StatementContext parent) {
         RowStatement query =
                 new RowStatement(
-                        schema -> planner.plan(call, schema, new ArrayList<>(handle.parameters())),
-                        values,
-                        null);
+                        schema -> planner.plan(call, schema, handle.settledTypes()), values, null);
         StatementContext context = runner.admitChild(parent, query, false);
         CompiledPlan plan = query.planFor(context.schema());
         List<OutputColumn> columns = plan.physical().columns();

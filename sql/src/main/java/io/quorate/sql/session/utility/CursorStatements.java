@@ -3,6 +3,7 @@ package io.quorate.sql.session.utility;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.parse.ast.Query;
@@ -15,9 +16,6 @@ import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.transaction.TransactionState;
-import io.quorate.sql.type.SqlType;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// DECLARE, FETCH, MOVE and CLOSE.
@@ -41,7 +39,7 @@ final class CursorStatements {
     String declare(
             UtilityStatement.DeclareCursor declare,
             String text,
-            List<SqlType> types,
+            DeclaredParameters types,
             @Nullable Object[] values) {
         refuseUnsupported(declare);
         String name = declare.name().text();
@@ -52,7 +50,7 @@ final class CursorStatements {
         }
         cursors.requireFree(name);
         StatementHandle statement =
-                portals.planner().prepare(text, declare.query(), new ArrayList<>(types)).asInner();
+                portals.planner().prepare(text, declare.query(), types).asInner();
         memory.shareTree(statement);
         RowPortal query = portals.open(statement, values);
         boolean scrollable = !Boolean.FALSE.equals(declare.scroll());

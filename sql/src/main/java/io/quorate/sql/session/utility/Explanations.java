@@ -5,6 +5,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.parse.ast.Option;
@@ -138,22 +139,22 @@ final class Explanations {
 
     UtilityResult run(
             UtilityStatement.Explain explain,
-            List<SqlType> types,
+            DeclaredParameters types,
             @Nullable Object[] parameters,
             StatementContext context) {
         Options options = Options.of(explain.options());
         long start = clock.getAsLong();
         StatementHandle handle =
-                types.isEmpty()
+                types.types().isEmpty()
                         ? handle(explain, options)
                         : portals.planner()
-                                .prepare("", explain.statement(), new ArrayList<>(types))
+                                .prepare("", explain.statement(), types)
                                 .withSource(explain.sent())
                                 .asInner();
         @Nullable Object[] values =
                 explain.statement() instanceof UtilityStatement.Execute execute
                         ? prepared.valuesOf(execute, handle, context)
-                        : types.isEmpty() ? handle.literals() : parameters;
+                        : types.types().isEmpty() ? handle.literals() : parameters;
         Meter meter = options.measures() ? new Meter(clock) : null;
         PlanReport.Format format = new PlanReport.Format(options.style(), options.json());
         RowPortal portal = portals.openExplained(handle, values, meter, format);
@@ -180,7 +181,8 @@ final class Explanations {
             plan = portal.plan();
             report =
                     forwarded == null
-                            ? PlanReport.of(plan.physical(), format, meter)
+                            ? PlanReport.of(
+                                    plan.physical(), format, meter, session.format().names())
                             : forwarded.report();
             summary.put(
                     report.hasStages() ? "Keys Read Outside Stages" : "Keys Read",
@@ -189,7 +191,7 @@ final class Explanations {
             summary.put("Node", (long) (forwarded == null ? node : forwarded.node()).value());
             summary.put("Execution Time", executionMillis);
         } else {
-            report = PlanReport.of(plan.physical(), format, null);
+            report = PlanReport.of(plan.physical(), format, null, session.format().names());
         }
         if (!options.sums()) {
             summary.clear();
@@ -223,7 +225,7 @@ final class Explanations {
                         : null;
         return (known == null
                         ? portals.planner()
-                                .prepare("", explain.statement(), List.of())
+                                .prepare("", explain.statement(), DeclaredParameters.NONE)
                                 .withSource(explain.sent())
                         : known)
                 .asInner();

@@ -4,9 +4,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.DeclaredDomains;
-import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Statements;
@@ -21,6 +20,7 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypmodCoercion;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,21 +44,23 @@ final class PrepareStatements {
     }
 
     /// @param text what was sent
-    /// @param preparing prepares the statement inside, given its name
+    /// @param types the base types of those that were written
+    /// @param preparing prepares the statement inside
     String prepare(
             UtilityStatement.Prepare prepare,
             String text,
-            Function<String, StatementHandle> preparing) {
+            List<@Nullable SqlType> types,
+            Function<DeclaredParameters, StatementHandle> preparing) {
         String name = prepare.name().text();
         named.requireFree(name);
         List<Long> domains = prepare.parameterTypes().stream().map(this::domainOf).toList();
-        domains.forEach(session::requireUncollatedParameter);
+
         named.add(
                 name,
-                preparing.apply(name),
+                preparing.apply(new DeclaredParameters(types, domains)),
                 text,
                 session.transactions().clock().nowMicros(),
-                domains);
+                true);
         return "PREPARE";
     }
 
@@ -101,35 +103,55 @@ final class PrepareStatements {
                                     + ".");
         }
         @Nullable Object[] values = new Object[arguments.size()];
-        List<Long> domains = named.domainsOf(execute.name().text());
+        DeclaredParameters declared = handle.settledTypes();
         for (int i = 0; i < values.length; i++) {
-            long domain = i < domains.size() ? domains.get(i) : 0;
-            values[i] = evaluate(arguments.get(i), handle.parameters().get(i), domain, context);
+            SqlType type = handle.parameters().get(i);
+            // A cast would cut a value that is too long for the domain.
+            values[i] =
+                    evaluate(
+                            arguments.get(i),
+                            declared.domainOf(i) == 0 ? type : type.withTypmod(-1),
+                            context);
+        }
+        if (handle.hasDomains(session.schema())) {
+            checkDomains(handle, values, context);
         }
         return values;
     }
 
-    private static TypeName nameOf(SqlType type, long declared, Schema schema) {
-        DomainType ofElements = DeclaredDomains.ofElements(declared, schema);
-        DomainType domain = ofElements == null ? schema.domain(declared) : ofElements;
-        return domain == null
-                ? Deparser.typeName(type, schema, List.of())
-                : Deparser.userType(domain.oid(), ofElements != null, schema, List.of());
+    /// Fits the values of parameters to their domains, and throws if one is refused, whether or not the statement uses it.
+    void checkDomains(StatementHandle handle, @Nullable Object[] values, StatementContext parent) {
+        DeclaredParameters declared = handle.settledTypes();
+        for (int i = 0; i < values.length; i++) {
+            Object value = values[i];
+            if (value != null && declared.domainOf(i) != 0) {
+                values[i] = TypmodCoercion.coerceToTypmod(handle.parameters().get(i), value, false);
+            }
+        }
+        firstRow(
+                new RowStatement(schema -> planner.parameterChecksOf(handle, schema), values, null),
+                values,
+                parent);
     }
 
-    private @Nullable Object evaluate(
-            Expression argument, SqlType type, long domain, StatementContext parent) {
+    private @Nullable Object evaluate(Expression argument, SqlType type, StatementContext parent) {
         RowStatement query =
                 RowStatement.of(schema ->
                         planner.plan(
-                                Statements.valueOf(argument, nameOf(type, domain, schema)),
+                                Statements.valueOf(
+                                        argument, Deparser.typeName(type, schema, List.of())),
                                 schema,
-                                List.of()));
+                                DeclaredParameters.NONE));
+        @Nullable Object[] row = firstRow(query, new Object[0], parent);
+        return row == null ? null : row[0];
+    }
+
+    private @Nullable Object @Nullable [] firstRow(
+            RowStatement query, @Nullable Object[] values, StatementContext parent) {
         StatementContext context = runner.admitChild(parent, query, false);
         try (Execution execution =
-                query.planFor(context.schema()).start(context.execution(new Object[0]))) {
-            @Nullable Object[] row = execution.next();
-            return row == null ? null : row[0];
+                query.planFor(context.schema()).start(context.execution(values))) {
+            return execution.next();
         }
     }
 }

@@ -14,6 +14,7 @@ import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -250,7 +251,8 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         // The client wrote the expression, and it may hold subqueries.
         Schema schema = session.schema();
         Query query = Statements.valueOf(expression, Deparser.typeName(type, schema, List.of()));
-        @Nullable Object[] row = firstRow(planner.plan(query, schema, List.of()), schema);
+        @Nullable Object[] row =
+                firstRow(planner.plan(query, schema, DeclaredParameters.NONE), schema);
         return row == null ? null : row[0];
     }
 
@@ -285,7 +287,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public List<OutputColumn> columnsOf(Query query) {
-        return planner.plan(query, session.schema(), List.of()).physical().columns();
+        return planner.plan(query, session.schema(), DeclaredParameters.NONE).physical().columns();
     }
 
     @Override
@@ -300,7 +302,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
                         .bindWithPrivileges(
                                 query,
                                 bindContext(),
-                                () -> planner.parametersOf(List.of()),
+                                () -> planner.parametersOf(DeclaredParameters.NONE),
                                 OpenLiterals.none()));
     }
 
@@ -410,7 +412,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         Schema schema = changes().known();
         SessionFormat format =
                 session.format().withNames(services.catalogFunctions().names(schema, searchPath));
-        return services.binder().definitions(new BindContext(schema, searchPath, format));
+        return services.binder()
+                .definitions(new BindContext(schema, searchPath, format))
+                .forClusterVersion(clusterVersion());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.ddl.PastQuery;
@@ -21,13 +22,11 @@ import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
-import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,11 +80,9 @@ final class Snapshots {
 
     /// Learns the parameters and columns of a statement that has AS OF SYSTEM TIME.
     StatementHandle describe(
-            Statement statement,
-            SystemTime time,
-            String text,
-            List<@Nullable SqlType> declaredTypes) {
-        List<@Nullable SqlType> types = TimeParameters.declare(time, declaredTypes);
+            Statement statement, SystemTime time, String text, DeclaredParameters declaredTypes) {
+        DeclaredParameters types =
+                declaredTypes.withTypes(TimeParameters.declare(time, declaredTypes.types()));
         Statement source =
                 statement instanceof TableStatement.CreateTableAs create
                         ? create.source()
@@ -103,14 +100,14 @@ final class Snapshots {
         if (query != null) {
             handle.inheritParameters(query);
         } else if (time.parameter() > 0) {
-            handle.declareParameters(new ParameterTypes(types).finished());
+            handle.declareParameters(types, new ParameterTypes(types).finished());
         }
         return handle;
     }
 
     /// Against the schema of its time, or the current one while a parameter leaves the time open.
     private StatementHandle plan(
-            UtilityStatement.AsOf asOf, String text, List<@Nullable SqlType> types) {
+            UtilityStatement.AsOf asOf, String text, DeclaredParameters types) {
         Supplier<StatementHandle> planning =
                 () -> portals.planner().prepare(text, asOf.query(), types);
         return asOf.time().parameter() > 0
@@ -136,10 +133,7 @@ final class Snapshots {
                     new RowStatement(
                             schema ->
                                     portals.planner()
-                                            .plan(
-                                                    asOf.query(),
-                                                    schema,
-                                                    new ArrayList<>(handle.parameters())),
+                                            .plan(asOf.query(), schema, handle.settledTypes()),
                             values,
                             null),
                     values);
@@ -157,8 +151,7 @@ final class Snapshots {
         }
         beginAsOf(asOf.time());
         StatementHandle query =
-                portals.planner()
-                        .prepare(handle.text(), asOf.query(), new ArrayList<>(handle.parameters()));
+                portals.planner().prepare(handle.text(), asOf.query(), handle.settledTypes());
         return new UtilityResult.Delegated(new PastPortal(portals.open(query, values)));
     }
 

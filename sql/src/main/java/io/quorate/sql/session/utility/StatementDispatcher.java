@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.DdlExecutor;
@@ -114,7 +115,7 @@ public final class StatementDispatcher implements ClientStatements {
     }
 
     public StatementHandle prepare(
-            String text, Statement statement, List<@Nullable SqlType> declaredTypes) {
+            String text, Statement statement, DeclaredParameters declaredTypes) {
         if (StatementKinds.hasPlan(statement)) {
             return planner.prepare(text, statement, declaredTypes);
         }
@@ -142,13 +143,25 @@ public final class StatementDispatcher implements ClientStatements {
         Statement statement = handle.statement();
         return statement instanceof UtilityStatement.Fetch
                         || statement instanceof UtilityStatement.Execute
-                ? prepare(handle.text(), statement, List.of())
+                ? prepare(handle.text(), statement, DeclaredParameters.NONE)
                 : handle;
     }
 
     @Override
     public StatementHandle prepareUtility(String text, Statement statement) {
-        return prepare(text, statement, List.of());
+        return prepare(text, statement, DeclaredParameters.NONE);
+    }
+
+    /// For the values of a Bind message. See [PrepareStatements#checkDomains].
+    public void checkDomains(StatementHandle handle, @Nullable Object[] values) {
+        if (handle.hasDomains(session.schema())) {
+            transactions.requireUsable();
+            try {
+                prepared.checkDomains(handle, values, runner.beginUtility());
+            } catch (QuorateException error) {
+                throw runner.visible(error);
+            }
+        }
     }
 
     @Override
@@ -276,7 +289,7 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.AsOf asOf -> snapshots.run(asOf, handle, values);
             case UtilityStatement.Copy copy -> new UtilityResult.Copy(copies.run(copy, context));
             case UtilityStatement.Explain explain ->
-                    explanations.run(explain, handle.parameters(), values, context);
+                    explanations.run(explain, handle.settledTypes(), values, context);
             case UtilityStatement.Prepare prepare -> {
                 List<@Nullable SqlType> types = new ArrayList<>();
                 SchemaChange ddl = schemaChange(context);
@@ -285,8 +298,12 @@ public final class StatementDispatcher implements ClientStatements {
                         prepared.prepare(
                                 prepare,
                                 handle.text(),
-                                name ->
-                                        prepare(name, prepare.statement(), types)
+                                types,
+                                declared ->
+                                        prepare(
+                                                        prepare.name().text(),
+                                                        prepare.statement(),
+                                                        declared)
                                                 .withSource(handle.text())));
             }
             case UtilityStatement.Execute execute -> {
@@ -296,7 +313,7 @@ public final class StatementDispatcher implements ClientStatements {
             }
             case UtilityStatement.Deallocate deallocate -> done(prepared.deallocate(deallocate));
             case UtilityStatement.DeclareCursor declare ->
-                    done(cursors.declare(declare, handle.text(), handle.parameters(), values));
+                    done(cursors.declare(declare, handle.text(), handle.settledTypes(), values));
             case UtilityStatement.Fetch fetch -> cursors.fetch(fetch);
             case UtilityStatement.CloseCursor close -> done(cursors.close(close));
             case UtilityStatement.Vacuum vacuum ->

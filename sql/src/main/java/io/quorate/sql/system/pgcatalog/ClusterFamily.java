@@ -253,13 +253,12 @@ public final class ClusterFamily {
 
     private static void preparedStatements(SystemContext context, RowSet rows) {
         for (PreparedStatement statement : context.prepared().get()) {
-            List<Long> types =
-                    statement.parameterTypes().stream().map(type -> (long) type.oid()).toList();
+
             rows.row()
                     .set("name", statement.name())
                     .set("statement", PasswordText.redacted(statement.text()))
                     .set("prepare_time", statement.micros())
-                    .set("parameter_types", SqlArray.of(SqlType.REGTYPE, types))
+                    .set("parameter_types", SqlArray.of(SqlType.REGTYPE, statement.parameterOids()))
                     .set("from_sql", statement.fromSql())
                     .set("generic_plans", statement.genericPlans())
                     .set("custom_plans", statement.customPlans());

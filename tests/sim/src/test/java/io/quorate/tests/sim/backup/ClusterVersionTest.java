@@ -20,6 +20,7 @@ final class ClusterVersionTest {
     private static final String DOMAINS = "a domain inside another type needs";
 
     private static final String QUERIES = "type tsquery needs";
+    private static final String NUMNODE = "function numnode needs";
     private static final String COLLATIONS = "collations need";
     private static final String BASE =
             "CREATE SCHEMA s; CREATE TABLE s.t (k int); CREATE DOMAIN s.d AS int; ";
@@ -41,7 +42,7 @@ final class ClusterVersionTest {
                             "CREATE TRIGGER g BEFORE INSERT ON s.t FOR EACH ROW EXECUTE FUNCTION tsvector_update_trigger()"),
                     new Case(
                             "type regconfig needs",
-                            "CREATE VIEW s.v AS SELECT length(to_tsvector('simple', 'a'))"),
+                            "CREATE VIEW s.v AS SELECT 'simple'::regconfig::text"),
                     new Case(COLLATIONS, "CREATE COLLATION s.c FROM \"C\""),
                     new Case(COLLATIONS, "ALTER TABLE s.t ADD v text COLLATE \"de-x-icu\""),
                     new Case(
@@ -64,14 +65,31 @@ final class ClusterVersionTest {
                     new Case(
                             "tsvector_update_trigger needs",
                             "CREATE VIEW s.v AS SELECT 1; CREATE TRIGGER g BEFORE INSERT ON s.v EXECUTE FUNCTION tsvector_update_trigger()"),
-                    new Case(QUERIES, "ALTER TABLE s.t ADD CHECK (k::text @@ '1'::tsquery)"),
-                    new Case(QUERIES, "ALTER TABLE s.t ALTER k SET DEFAULT numnode('a')"),
-                    new Case(QUERIES, "ALTER DOMAIN s.d ADD CHECK (VALUE > numnode('a'))"),
+                    new Case("operator @@ needs", "ALTER TABLE s.t ADD CHECK (k::text @@ '1')"),
+                    new Case("function hashtext needs", "CREATE INDEX ON s.t (hashtext(k::text))"),
+                    new Case(
+                            "function hashtext needs",
+                            "CREATE INDEX ON s.t (k) WHERE hashtext(k::text) > 0"),
+                    new Case(
+                            "function hashtext needs",
+                            "ALTER TABLE s.t ADD h int GENERATED ALWAYS AS (hashtext(k::text)) STORED"),
+                    new Case(
+                            "function pg_size_pretty needs",
+                            "CREATE VIEW s.v AS SELECT pg_size_pretty(1.5)"),
+                    new Case(
+                            "WITH TIES needs",
+                            "CREATE VIEW s.v AS SELECT k FROM s.t ORDER BY k FETCH FIRST ROW WITH TIES"),
+                    new Case(
+                            "CAST in FROM needs",
+                            "CREATE VIEW s.v AS SELECT * FROM CAST(1 AS int)"),
+                    new Case(QUERIES, "ALTER TABLE s.t ADD CHECK (k::text::tsquery IS NOT NULL)"),
+                    new Case(NUMNODE, "ALTER TABLE s.t ALTER k SET DEFAULT numnode('a')"),
+                    new Case(NUMNODE, "ALTER DOMAIN s.d ADD CHECK (VALUE > numnode('a'))"),
                     new Case(
                             QUERIES,
                             "CREATE MATERIALIZED VIEW s.v AS SELECT cardinality('{a}'::tsquery[])"),
                     new Case(
-                            QUERIES,
+                            NUMNODE,
                             "CREATE TABLE s.p (k int) PARTITION BY LIST ((k + numnode('a')))"),
                     new Case("extension \"pg_trgm\" needs", "CREATE EXTENSION pg_trgm"),
                     new Case("extension \"unaccent\" needs", "CREATE EXTENSION unaccent"),
