@@ -29,7 +29,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} regions are under-replicated"
-          description: "Stop no further node until quorate status says healthy."
+          description: "Stop no further node until quorate status --check succeeds."
       - alert: QuorateNodeRestarting
         expr: changes(process_start_time_seconds{job="quorate"}[30m]) > 2
         labels: {severity: warning}

@@ -78,7 +78,7 @@ final class DrainCommand implements Callable<Integer> {
             String risk = force ? null : ClusterStatus.read(connection).riskOfStopping(node);
             if (risk != null) {
                 throw new IllegalStateException(
-                        "stopping node %d is not safe now: %s. Wait until `quorate status` says healthy, or give --force"
+                        "stopping node %d is not safe now: %s. Check `quorate status`, or give --force"
                                 .formatted(node, risk));
             }
             statement.execute(

@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.quorate.server.monitor.Health.Level;
 import io.quorate.server.status.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,17 +15,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `quorate status`: SHOW NODES, with the cluster's health as the exit status.
+/// `quorate status`: SHOW NODES, and on request the cluster's health as the exit status.
 @Command(
         name = "status",
         description = "Lists the nodes of a running cluster, and says whether it is healthy.",
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {
-            "0:healthy",
+            "0:a node answered; with --check, the cluster is healthy",
             "1:no node could be asked",
             "2:wrong usage",
-            "3:degraded: a node is not live, or regions are under-replicated",
-            "4:regions are unavailable, or half of the nodes do not answer"
+            "3:with --check: a node is not live, or regions are under-replicated",
+            "4:with --check: regions are unavailable, or half of the nodes do not answer"
         },
         mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
@@ -34,6 +35,9 @@ final class StatusCommand implements Callable<Integer> {
 
     @Option(names = "--json", description = "print a JSON object instead of a table")
     private boolean json;
+
+    @Option(names = "--check", description = "exit with 3 or 4 unless the cluster is healthy")
+    private boolean checks;
 
     @Override
     public Integer call() throws SQLException, IOException {
@@ -48,6 +52,15 @@ final class StatusCommand implements Callable<Integer> {
             status.lines().forEach(out::println);
         }
         out.flush();
+        if (status.level() != Level.HEALTHY) {
+            PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+            err.println("quorate: " + status.verdict());
+            err.flush();
+        }
+        if (!checks) {
+            // Scripts for release f66b74d9 poll this command while nodes are down.
+            return 0;
+        }
         return switch (status.level()) {
             case HEALTHY -> 0;
             case DEGRADED -> 3;

@@ -69,6 +69,9 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
                 return "node " + id + " is " + liveness;
             }
         }
+        if (liveness().size() == 2 && get(node, "liveness") != null) {
+            return "the other node alone is no majority";
+        }
         long lacking = sum("under_replicated") + sum("unavailable");
         return lacking == 0 ? null : "regions lack replicas that are up to date (" + lacking + ")";
     }
@@ -85,7 +88,7 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
         return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(all);
     }
 
-    /// A table, and two lines of summary.
+    /// A table, and a line of summary.
     public List<String> lines() {
         List<StringBuilder> table = new ArrayList<>();
         for (int row = 0; row <= nodes.size(); row++) {
@@ -108,10 +111,17 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
                 "%d of %d members live, cluster version %s"
                         .formatted(
                                 live(), liveness().size(), nodes.getFirst().get(CLUSTER_VERSION)));
-        lines.add(
-                "%s: %d under-replicated and %d unavailable regions"
-                        .formatted(label(), sum("under_replicated"), sum("unavailable")));
         return lines;
+    }
+
+    public String verdict() {
+        return "the cluster is %s: %d of %d members live, %d under-replicated and %d unavailable regions"
+                .formatted(
+                        label(),
+                        live(),
+                        liveness().size(),
+                        sum("under_replicated"),
+                        sum("unavailable"));
     }
 
     private static String text(String column, @Nullable Object value) {

@@ -23,13 +23,16 @@ class ClusterStatusTest {
         status.nodes().get(1).put("under_replicated", 2);
         assertThat(status.level()).isEqualTo(Level.DEGRADED);
         status.nodes().get(2).put("unavailable", 1);
-        assertThat(status.lines())
-                .endsWith("unavailable: 2 under-replicated and 1 unavailable regions");
+        assertThat(status.verdict())
+                .isEqualTo(
+                        "the cluster is unavailable: 3 of 3 members live, 2 under-replicated and 1 unavailable regions");
+        assertThat(status.lines()).hasSize(5).endsWith("3 of 3 members live, cluster version 2");
     }
 
     @Test
     void aNodeMayStopOnlyWhileTheOthersAreWhole() {
-        assertThat(of("live", "draining", "removed").riskOfStopping(2)).isNull();
+        assertThat(of("live", "draining", "live", "removed").riskOfStopping(2)).isNull();
+        assertThat(of("live", "live", "removed").riskOfStopping(2)).contains("no majority");
         assertThat(of("live", "draining", "live").riskOfStopping(1))
                 .isEqualTo("node 2 is draining");
         ClusterStatus status = of("live", "live", "live");

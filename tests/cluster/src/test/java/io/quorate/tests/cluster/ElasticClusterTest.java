@@ -3,10 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.server.cli.QuorateCommand;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -192,10 +189,8 @@ final class ElasticClusterTest {
     }
 
     private static String status(GrowingCluster cluster, int machine) {
-        StringWriter out = new StringWriter();
-        String url = "postgresql://127.0.0.1:" + cluster.pgPort(machine);
-        assertThat(QuorateCommand.run(new PrintWriter(out), "status", "--url", url)).isIn(0, 3, 4);
-        return out.toString();
+        return GrowingCluster.command(
+                "status", "--url", "postgresql://127.0.0.1:" + cluster.pgPort(machine));
     }
 
     private static void assertRefused(GrowingCluster cluster, String message, String... flags)

@@ -80,12 +80,13 @@ final class DrainTest {
             assertFails("57P03", () -> connect(2).close());
             assertThat(open.isValid(0)).isTrue();
 
-            Result status = quorate(2, "status", "--json");
+            Result status = quorate(2, "status", "--json", "--check");
             assertThat(status.status()).isEqualTo(3);
             assertThat(status.output())
                     .contains("\"health\" : \"degraded\"", "\"liveness\" : \"draining\"")
                     .containsPattern("\"memory_bytes\" : [1-9]")
                     .containsPattern("\"disk_free_bytes\" : [1-9]");
+            assertThat(quorate(2, "status").status()).as("without --check").isZero();
             assertThat(quorate(1, "drain", "3").status()).as("a second node").isEqualTo(1);
 
             run(1, "ALTER NODE 2 DRAIN CONNECTION TIMEOUT 0 TRANSACTION TIMEOUT 500");
@@ -274,7 +275,7 @@ final class DrainTest {
     }
 
     private void awaitHealthy() throws Exception {
-        await("the cluster is healthy", () -> quorate(1, "status").status() == 0);
+        await("the cluster is healthy", () -> quorate(1, "status", "--check").status() == 0);
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {
