@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.internal.LockingSession;
 import java.util.function.Supplier;
 
 /// Decides when a drain ends one connection. Owned by the connection's thread.
@@ -43,7 +44,7 @@ final class ConnectionDrain {
     /// How long to wait for the next request before asking again. Throws if the connection is to end.
     long waitNanos() {
         Phase now = phase.get();
-        if (now == Phase.SERVING || session.transactionStatus() != TransactionStatus.IDLE) {
+        if (now == Phase.SERVING || isInUse()) {
             isTimingPause = false;
             return ConnectionIo.FOREVER_NANOS;
         }
@@ -76,11 +77,16 @@ final class ConnectionDrain {
         hasRunEmptyQuery = false;
         hasRunStatement = false;
         isTimingPause = false;
-        if (isCheck
-                && phase.get() != Phase.SERVING
-                && session.transactionStatus() == TransactionStatus.IDLE) {
+        if (isCheck && phase.get() != Phase.SERVING && !isInUse()) {
             throw ended();
         }
+    }
+
+    /// An advisory lock counts like a transaction: its holder, such as a migration, may be working on other connections
+    /// and would not notice the loss.
+    private boolean isInUse() {
+        return session.transactionStatus() != TransactionStatus.IDLE
+                || (session instanceof LockingSession locking && locking.holdsAdvisoryLocks());
     }
 
     private static QuorateException ended() {

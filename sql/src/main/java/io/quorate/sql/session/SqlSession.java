@@ -15,6 +15,7 @@ import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.internal.LockingSession;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.internal.replication.ReplicationSession;
@@ -58,7 +59,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session on this node: the calls of the protocol, each handed to the part that does the work.
-public final class SqlSession implements PipelinedSession, ReplicationSession {
+public final class SqlSession implements PipelinedSession, ReplicationSession, LockingSession {
     private final Clock clock;
     private final RoundTrips roundTrips = new RoundTrips();
     private final StatementMonitor monitor;
@@ -481,6 +482,11 @@ public final class SqlSession implements PipelinedSession, ReplicationSession {
         return transactions.isExplicit()
                 ? current.idleTransactionMillis()
                 : current.idleSessionMillis();
+    }
+
+    @Override
+    public boolean holdsAdvisoryLocks() {
+        return transactions.locks().holdsAdvisoryLocks();
     }
 
     @Override

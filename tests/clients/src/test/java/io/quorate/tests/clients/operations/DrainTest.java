@@ -108,6 +108,20 @@ final class DrainTest {
     }
 
     @Test
+    void anAdvisoryLockIsWaitedForLikeATransaction() throws Exception {
+        try (Connection holder = connect(3);
+                Connection listener = connect(3)) {
+            Rows.execute(holder, "SELECT pg_advisory_lock(7)");
+            Rows.execute(listener, "LISTEN news");
+            run(1, "ALTER NODE 3 DRAIN CONNECTION TIMEOUT 0 TRANSACTION TIMEOUT 500");
+            assertEnds(listener);
+            assertThat(holder.isValid(0)).isTrue();
+            assertThat(Rows.query(holder, "SELECT pg_advisory_unlock(7)")).containsExactly("t");
+            assertEnds(holder);
+        }
+    }
+
+    @Test
     void aTransactionThatOutlastsTheTimeoutsIsRolledBack() throws Exception {
         try (Connection open = connect(3)) {
             Rows.execute(open, "BEGIN", "INSERT INTO counter VALUES (-1, 0)");
