@@ -57,6 +57,7 @@ import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
@@ -427,7 +428,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public Map<String, String> changedDefaults(
             Map<String, String> defaults, SessionStatement change) {
-        return settings.changedDefaults(defaults, change);
+        Map<String, String> changed = settings.changedDefaults(defaults, change);
+        changed.forEach((name, value) -> Settings.requireStorable(name, value, clusterVersion()));
+        return changed;
     }
 
     @Override
