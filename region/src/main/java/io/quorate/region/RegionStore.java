@@ -459,7 +459,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         if (!region.range().contains(range.start())) {
             return List.of();
         }
-        long bytes = RegionSize.estimate(engine, region.range().intersect(range));
+        KeyRange part = region.range().intersect(range);
+        long bytes =
+                part.equals(region.range())
+                        ? RegionSize.estimate(engine, part)
+                        : RegionSize.ofPart(engine, part);
         return List.of(
                 new RegionStatus(region, replica.leader(), bytes, replica.load().perSecond()));
     }

@@ -6,9 +6,12 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockKind;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.mvcc.WriteRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,6 +26,11 @@ public final class RegionSize {
 
     /// So much is counted of a region from which nothing was removed since it was opened.
     private static final long FIRST_COUNT_BYTES = 64 << 10;
+
+    /// So much is counted of a part of a region, unless its estimate exceeds [#SURELY_LARGE_BYTES].
+    private static final long PART_COUNT_BYTES = 8 << 20;
+
+    private static final long SURELY_LARGE_BYTES = 32 * PART_COUNT_BYTES;
 
     private final StorageEngine engine;
     private final AtomicLong written = new AtomicLong();
@@ -45,6 +53,46 @@ public final class RegionSize {
     public static long estimate(StorageEngine engine, KeyRange range) {
         return engine.estimateBytes(Family.WRITE, lower(range), upper(range))
                 + engine.estimateBytes(Family.DEFAULT, lower(range), upper(range));
+    }
+
+    /// The size of a range that shares its region with other data, such as a table's. The engine estimates by the average
+    /// entry size and compression of all data nearby, which is far off for a small range, so that is counted.
+    public static long ofPart(StorageEngine engine, KeyRange range) {
+        long estimate = estimate(engine, range);
+        if (estimate > SURELY_LARGE_BYTES) {
+            return estimate;
+        }
+        long bytes = 0;
+        try (EngineSnapshot snapshot = engine.snapshot()) {
+            for (Family family : List.of(Family.WRITE, Family.DEFAULT, Family.LOCK)) {
+                boolean isLock = family == Family.LOCK;
+                try (Cursor cursor =
+                        isLock
+                                ? snapshot.cursor(family, range.start(), range.end())
+                                : snapshot.cursor(family, lower(range), upper(range))) {
+                    for (cursor.seekToFirst(); cursor.valid(); cursor.next()) {
+                        bytes +=
+                                isLock
+                                        ? versionBytes(
+                                                cursor.key(), LockRecord.decode(cursor.value()))
+                                        : (long) cursor.key().length() + cursor.value().length();
+                        if (bytes > PART_COUNT_BYTES) {
+                            return Math.max(bytes, estimate);
+                        }
+                        Cancellation.step();
+                    }
+                }
+            }
+        }
+        return bytes;
+    }
+
+    /// What a lock will leave. A client learns of its commit before most of its locks have become versions.
+    private static long versionBytes(ByteSlice key, LockRecord lock) {
+        return lock.kind() == LockKind.PUT
+                ? (long) VersionKey.encode(key, lock.start()).length()
+                        + WriteRecord.committing(lock).encode().length()
+                : 0;
     }
 
     public void grew(long bytes) {

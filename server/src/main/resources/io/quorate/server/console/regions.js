@@ -18,6 +18,7 @@ let sizesDue = 0;
 async function refreshSizes() {
   if (performance.now() < sizesDue) return;
   sizesDue = Infinity;
+  const began = performance.now();
   try {
     sizes = new Map((await get('sizes')).map(row => [keyOf(row), row]));
     sizesProblem = null;
@@ -25,7 +26,7 @@ async function refreshSizes() {
     sizes = new Map();
     sizesProblem = error.message;
   }
-  sizesDue = performance.now() + SIZES_MILLIS;
+  sizesDue = performance.now() + Math.max(SIZES_MILLIS, 20 * (performance.now() - began));
 }
 
 // The nodes are worth showing even while the cluster cannot list its regions.
