@@ -5,6 +5,7 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.event.Events;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.RaftGroup;
@@ -136,6 +137,12 @@ public final class StoreMaintenance {
         log.error(
                 "replica differs from its peers and is rebuilt; check the disk region={}", region);
         env.metrics().counter("quorate_region_replica_rebuilds_total").increment();
+        Events.warning(
+                env,
+                "storage",
+                "the replica of region "
+                        + region.group().value()
+                        + " differs from its peers and is rebuilt");
         drop.accept(region.group());
         while (group.equals(groups.group(region.group())) && !isClosed) {
             env.tasks().sleepNanos(DROP_POLL_NANOS);

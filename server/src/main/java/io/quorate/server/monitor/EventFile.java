@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a node's events over restarts. A node runs without the file. For one thread.
-final class EventFile {
+public final class EventFile {
     private static final Logger log = LoggerFactory.getLogger(EventFile.class);
     private static final int FIRST_CLUSTER_VERSION = 3;
 
@@ -27,6 +27,11 @@ final class EventFile {
         this.env = env;
         events = env.metrics().events();
         file = new WholeFile(env.disk(), "events", "recent");
+    }
+
+    /// Leaves the events recorded so far to the node that will start on this new data directory.
+    public static void create(Env env) throws IOException {
+        new EventFile(env).save();
     }
 
     void load() {
@@ -45,10 +50,8 @@ final class EventFile {
         if (added == saved || env.clusterVersion() < FIRST_CLUSTER_VERSION) {
             return;
         }
-        ByteWriter out = new ByteWriter();
-        Event.LIST.write(events.recent(), out);
         try {
-            file.replace(out);
+            save();
             saved = added;
             isFailing = false;
         } catch (IOException unwritable) {
@@ -57,5 +60,11 @@ final class EventFile {
             }
             isFailing = true;
         }
+    }
+
+    private void save() throws IOException {
+        ByteWriter out = new ByteWriter();
+        Event.LIST.write(events.recent(), out);
+        file.replace(out);
     }
 }

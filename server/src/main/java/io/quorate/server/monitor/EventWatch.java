@@ -24,6 +24,9 @@ import java.util.function.BooleanSupplier;
 final class EventWatch {
     private static final long ROUND_NANOS = 1_000_000_000L;
 
+    /// A node whose release does not support it records no events.
+    private static final int FIRST_CLUSTER_VERSION = 3;
+
     private final Env env;
     private final ClusterNodes cluster;
     private final BooleanSupplier leadsOracle;
@@ -67,6 +70,8 @@ final class EventWatch {
         boolean records =
                 nodes.stream()
                         .filter(status -> status.liveness() == Liveness.LIVE)
+                        .filter(status ->
+                                status.node().versions().newest() >= FIRST_CLUSTER_VERSION)
                         .noneMatch(status -> status.node().id().compareTo(env.node()) < 0);
         for (NodeStatus now : nodes) {
             NodeRecord node = now.node();
@@ -79,11 +84,12 @@ final class EventWatch {
             }
         }
         int versionNow = cluster.map().version();
-        if (records && versionNow != version) {
+        boolean leads = leadsOracle.getAsBoolean();
+        // Not the lowest node: that may be the one whose start raised the version.
+        if (leads && versionNow != version) {
             Events.info(env, "upgrade", "the cluster version is " + versionNow);
         }
         version = versionNow;
-        boolean leads = leadsOracle.getAsBoolean();
         if (leads && !ledOracle) {
             Events.info(env, "leader", name(env.node()) + " leads the timestamp oracle");
         }

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.event.Events;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
@@ -15,6 +16,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.internal.recovery.RegionRecovery;
 import io.quorate.region.internal.recovery.SurvivingStore;
+import io.quorate.server.monitor.EventFile;
 import io.quorate.sql.internal.recovery.BrokenHistory;
 import io.quorate.sql.internal.recovery.KeyNames;
 import io.quorate.tso.internal.recovery.OracleRecovery;
@@ -129,6 +131,11 @@ public final class Recovery implements Closeable {
         oracle.write(
                 target, journal.map(), journal.firstId() + regions.regionCount(), regions.newest());
         journal.node().bootstrap(target.disk(), journal.map());
+        Events.warning(
+                target,
+                "recovery",
+                "the cluster was recovered after a lost majority; see recovery/report.txt on this node");
+        EventFile.create(target);
         return journal.save(target.disk(), Journal.Step.CHECKING);
     }
 

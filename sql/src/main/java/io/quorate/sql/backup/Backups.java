@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.event.Events;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A node's [BackupService], and what backups and restores ask of garbage collection and of new connections.
 public final class Backups implements BackupService {
+    private final Env env;
     private final TransactionManager transactions;
     private final OwnTransactions own;
     private final TimestampOracle oracle;
@@ -46,6 +48,7 @@ public final class Backups implements BackupService {
             ClusterSessions sessions,
             RegionClient regions,
             SchemaSessions schemaSessions) {
+        this.env = env;
         this.transactions = transactions;
         this.own = new OwnTransactions(transactions);
         this.oracle = oracle;
@@ -60,7 +63,10 @@ public final class Backups implements BackupService {
     @Override
     public Plan begin(long backup, @Nullable Point parent, long holdMillis) {
         requireNoRestore();
-        return planner.begin(backup, parent, holdMillis);
+        Plan plan = planner.begin(backup, parent, holdMillis);
+        Events.info(
+                env, "backup", (parent == null ? "a full" : "an incremental") + " backup began");
+        return plan;
     }
 
     @Override

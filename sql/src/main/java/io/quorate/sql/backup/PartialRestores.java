@@ -3,6 +3,7 @@ package io.quorate.sql.backup;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.event.Events;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
 import io.quorate.sql.catalog.store.CatalogStore;
@@ -124,6 +125,10 @@ final class PartialRestores implements PartialRestore {
             List<String> messages =
                     change(part, true, session -> commit(request.id(), part, session));
             log.info("partial restore finished at={} tables={}", request.at(), part.tableCount());
+            Events.info(
+                    env,
+                    "restore",
+                    "tables were restored from a backup (" + part.tableCount() + ")");
             return messages;
         } catch (QuorateException error) {
             // An earlier call, whose reply was lost, may have taken the names.

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.event.Events;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
@@ -97,6 +98,7 @@ final class Restores {
             }
         }
         log.info("restore begins at={} indexes={}", point.at(), ranges.size());
+        Events.info(env, "restore", "a restore of the cluster began");
         return ranges;
     }
 
@@ -119,6 +121,7 @@ final class Restores {
         });
         awaitCatalogEverywhere();
         log.info("restore finished at={}", point.at());
+        Events.info(env, "restore", "the cluster is restored");
     }
 
     /// Also shows, before anything is written, that this release can read the catalog.

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.event.Events;
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.BackupRotation;
 import io.quorate.server.backup.BackupRotation.Taken;
@@ -71,6 +72,10 @@ final class ScheduledRun {
                             } finally {
                                 if (!succeeded.isDone()) {
                                     env.metrics().counter(FAILURES).increment();
+                                    Events.warning(
+                                            env,
+                                            "backup",
+                                            "a scheduled backup failed; see this node's log");
                                     succeeded.complete(false);
                                 }
                             }
@@ -95,6 +100,7 @@ final class ScheduledRun {
                     backup -> {
                         newest = backup;
                         env.metrics().counter(FINISHED).increment();
+                        Events.info(env, "backup", "a scheduled backup is complete");
                     });
             Duration retain = schedule.retain();
             if (retain != null) {
