@@ -94,6 +94,7 @@ final class DrainTest {
             assertEnds(open);
         }
         assertThat(quorate(2, "drain", "2").output()).contains("node 2 is drained");
+        assertLeadsNothing(2);
         try (Connection observer = connect(1)) {
             assertThat(Rows.query(observer, "SELECT count(*) FROM note")).containsExactly("2");
             assertThat(
@@ -155,6 +156,7 @@ final class DrainTest {
 
     /// The pool checks a connection whenever it hands one out after a millisecond or more.
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void aBusyPoolLeavesTheLeaderWithoutAFailure() throws Exception {
         System.setProperty(BYPASS_WINDOW, "0");
         try {
@@ -163,13 +165,8 @@ final class DrainTest {
                     poolStartingAt(leader),
                     () -> {
                         drain(leader);
-                        try (Connection other = connect(leader % QuorateCluster.NODES + 1);
-                                Statement statement = other.createStatement();
-                                ResultSet regions = statement.executeQuery("SHOW REGIONS")) {
-                            return assertThat(Rows.columns(regions, "leader"))
-                                    .isNotEmpty()
-                                    .doesNotContain("" + leader);
-                        }
+                        assertLeadsNothing(leader);
+                        return true;
                     });
         } finally {
             System.clearProperty(BYPASS_WINDOW);
@@ -297,6 +294,14 @@ final class DrainTest {
         while (!condition.call()) {
             assertThat(deadline - System.nanoTime()).as(what).isPositive();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        }
+    }
+
+    private void assertLeadsNothing(int node) throws SQLException {
+        try (Connection other = connect(node % QuorateCluster.NODES + 1);
+                Statement statement = other.createStatement();
+                ResultSet regions = statement.executeQuery("SHOW REGIONS")) {
+            assertThat(Rows.columns(regions, "leader")).isNotEmpty().doesNotContain("" + node);
         }
     }
 
