@@ -3,6 +3,7 @@ package io.quorate.server.monitor;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.metrics.Latency;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +92,9 @@ public final class NodeMonitor implements AutoCloseable {
 
     /// @param seconds how much history is wanted; there are five minutes at most
     public Overview overview(int seconds) {
-        String problem = whyNoCommits();
+        // When a node fails, the probe and the calls below all wait for it, so they overlap.
+        AtomicReference<@Nullable String> problem = new AtomicReference<>();
+        Task probing = env.tasks().start("overview-probe", () -> problem.set(whyNoCommits()));
         List<NodeHealth> members =
                 nodes.health().stream()
                         .filter(health -> health.status().node().isMember())
@@ -109,10 +113,11 @@ public final class NodeMonitor implements AutoCloseable {
             NodeId id = health.status().node().id();
             described.add(describe(health, loads.get(id), clocks.get(id)));
         }
+        probing.join();
         int self = env.node().value();
         return new Overview(
                 self,
-                Health.of(self, described, problem),
+                Health.of(self, described, problem.get()),
                 described,
                 points(loads.values(), newestSecond));
     }
