@@ -30,6 +30,7 @@ final class ConnectionDrain {
     private final Supplier<Phase> phase;
     private boolean isTimingPause;
     private long pauseStartNanos;
+    private boolean hasEndedStream;
 
     // Since the last ReadyForQuery.
     private boolean hasRunEmptyQuery;
@@ -62,8 +63,14 @@ final class ConnectionDrain {
     /// A replication stream never ends by itself, and its consumer resumes on another node.
     void duringStream() {
         if (phase.get() != Phase.SERVING) {
+            hasEndedStream = true;
             throw ended();
         }
+    }
+
+    /// Whether the error of the running command ends the connection.
+    boolean hasEnded() {
+        return hasEndedStream;
     }
 
     void completed(boolean isEmptyQuery) {

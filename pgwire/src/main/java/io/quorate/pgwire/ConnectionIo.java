@@ -51,6 +51,8 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     /// Sleeping takes about as long.
     private static final long SHORT_GAP_NANOS = 150_000L;
 
+    private static final long BLOCKED_NANOS = 100_000_000L;
+
     private final Env env;
     private final ClientChannel channel;
     private final InputMemory input;
@@ -197,6 +199,11 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     /// Sends what the buffer holds and empties it. Waits while the client does not keep up. Sending to
     /// a client that is gone does nothing: its end comes as a message.
     void send(ByteWriter buffer) {
+        send(buffer, null);
+    }
+
+    /// @param whileBlocked runs now and then during the wait. If it throws, a message may be half sent
+    void send(ByteWriter buffer, @Nullable Runnable whileBlocked) {
         sends++;
         for (int from = 0; from < buffer.length() && channel.isActive(); from += WRITE_BYTES_MAX) {
             ByteBuffer chunk =
@@ -207,7 +214,7 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
             writeNow(chunk);
             if (chunk.hasRemaining()) {
                 writeLater(chunk);
-                awaitWritable();
+                awaitWritable(whileBlocked);
             }
         }
         int capacity = buffer.backingArray().length;
@@ -224,13 +231,16 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         return sends;
     }
 
-    private void awaitWritable() {
+    private void awaitWritable(@Nullable Runnable whileBlocked) {
         while (!channel.isWritable() && channel.isActive()) {
             Promise<Boolean> turn = writable;
             if (isEnding) {
                 channel.close().awaitUninterruptibly();
-            } else if (!turn.isDone()) {
+            } else if (!turn.isDone() && whileBlocked == null) {
                 turn.await();
+            } else if (!turn.isDone() && whileBlocked != null) {
+                turn.await(env, BLOCKED_NANOS);
+                whileBlocked.run();
             } else if (!channel.isWritable() && channel.isActive()) {
                 writable = new Promise<>();
                 // Between the test and the new promise the channel may have become writable.

@@ -426,6 +426,9 @@ final class Conversation {
             // Clients retry after 57P01, but not after a cancel.
             throw terminated();
         }
+        if (drain.hasEnded()) {
+            throw error;
+        }
         reply.error("ERROR", error);
         if (copies.lostSynchronization()) {
             throw new QuorateException(

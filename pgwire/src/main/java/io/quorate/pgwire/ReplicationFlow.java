@@ -9,8 +9,21 @@ import io.quorate.sql.internal.replication.ChangeStream;
 import io.quorate.sql.internal.replication.ReplicationSession;
 
 /// The answers to replication commands, and the part of a conversation in which COPY data travels both ways.
-record ReplicationFlow(ConnectionIo io, ReplyWriter reply, ConnectionDrain drain) {
+final class ReplicationFlow {
     private static final int FLUSH_BYTES = 64 * 1024;
+
+    private final ConnectionIo io;
+    private final ReplyWriter reply;
+    private final ConnectionDrain drain;
+
+    /// The client has ended its half of the stream.
+    private boolean isDone;
+
+    ReplicationFlow(ConnectionIo io, ReplyWriter reply, ConnectionDrain drain) {
+        this.io = io;
+        this.reply = reply;
+        this.drain = drain;
+    }
 
     /// Sends everything but the command's completion.
     void answer(ReplicationSession.Reply result) {
@@ -22,10 +35,11 @@ record ReplicationFlow(ConnectionIo io, ReplyWriter reply, ConnectionDrain drain
         if (stream != null) {
             try (stream) {
                 reply.copyResponse('W', false, 0);
-                do {
+                while (!isDone) {
                     drain.duringStream();
                     send(stream);
-                } while (receive(stream));
+                    receive(stream, stream.pauseNanos());
+                }
             }
             reply.bare('c');
             reply.commandComplete("COPY 0");
@@ -40,19 +54,29 @@ record ReplicationFlow(ConnectionIo io, ReplyWriter reply, ConnectionDrain drain
             }
             reply.copyData(data);
         }
-        io.send(reply.buffer());
+        try {
+            io.send(
+                    reply.buffer(),
+                    () -> {
+                        drain.duringStream();
+                        receive(stream, 0);
+                        stream.whileBlocked();
+                    });
+        } catch (QuorateException ended) {
+            // A client that does not read cannot be told why.
+            io.drop();
+            throw ended;
+        }
     }
 
-    /// Takes the messages that come during the stream's pause. False once the client has ended the stream.
-    private boolean receive(ChangeStream stream) {
-        for (FrontendMessage message = io.next(stream.pauseNanos());
+    /// Takes the messages that have come, or come during the wait.
+    private void receive(ChangeStream stream, long waitNanos) {
+        for (FrontendMessage message = isDone ? null : io.next(waitNanos);
                 message != null;
-                message = io.next(0)) {
+                message = isDone ? null : io.next(0)) {
             switch (message) {
                 case FrontendMessage.CopyData data -> stream.receive(data.data());
-                case FrontendMessage.CopyDone _ -> {
-                    return false;
-                }
+                case FrontendMessage.CopyDone _ -> isDone = true;
                 case FrontendMessage.Terminate _,
                         FrontendMessage.Gone _,
                         FrontendMessage.Broken _ -> {
@@ -70,6 +94,5 @@ record ReplicationFlow(ConnectionIo io, ReplyWriter reply, ConnectionDrain drain
                                 "unexpected message during replication");
             }
         }
-        return true;
     }
 }

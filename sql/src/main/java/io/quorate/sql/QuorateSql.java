@@ -49,7 +49,6 @@ import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.slot.SlotKeeper;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.function.resolve.Functions;
-import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.monitor.StatementMonitor;
@@ -452,11 +451,6 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         backups.requireOpen(schemas.catalog());
         DatabaseDescriptor target = DatabaseAccess.find(schemas, database);
         logins.admit(role, target, services.sessions());
-        if (ReplicationSession.LOGICAL.equals(settings.get(ReplicationSession.SETTING))
-                && !Principal.of(schemas.catalog().schema(Catalog.SHARED), role.oid())
-                        .has(RoleDescriptor.Attribute.REPLICATION)) {
-            throw Principal.refusal("must be superuser or replication role to start walsender");
-        }
         DatabaseAccess.requireRoom(target, schemas.catalog(), user, services.sessions());
         upgradeCatalog();
         return newSession(role, target.oid(), settings, client);

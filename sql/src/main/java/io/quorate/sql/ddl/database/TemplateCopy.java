@@ -62,7 +62,9 @@ final class TemplateCopy {
     }
 
     DatabaseDescriptor descriptor(long oid, String name) {
-        return numbers.apply(template.database().copyAs(oid, name), (sql, _) -> sql);
+        return numbers.apply(
+                template.database().copyAs(oid, name),
+                new BoundIds(template, numbers::id)::replaceIn);
     }
 
     void writeTo(DatabaseDescriptor database, DdlSession session, Sequences sequences) {

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
+import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Renumbering;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -123,7 +124,7 @@ public final class DatabaseRestore {
     private DatabaseDescriptor descriptor(String name, Renumbering numbers) {
         DatabaseDescriptor old = past.database();
         DatabaseDescriptor database =
-                numbers.apply(old, (sql, _) -> sql)
+                numbers.apply(old, new BoundIds(past, numbers::id)::replaceIn)
                         .copyAs(session.newId(), name)
                         .withOptions(
                                 old.connectionLimit(), old.allowsConnections(), old.isTemplate())
@@ -132,6 +133,10 @@ public final class DatabaseRestore {
             database =
                     database.with(
                             configuration.withOwner(roles.requireOwner(configuration.owner())));
+        }
+        for (Publication publication : database.replication().publications()) {
+            long owner = roles.requireOwner(publication.owner());
+            database = database.with(database.replication().with(publication.withOwner(owner)));
         }
         return database;
     }

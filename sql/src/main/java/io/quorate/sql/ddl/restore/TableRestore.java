@@ -138,6 +138,9 @@ public final class TableRestore {
                 .filter(each -> each.owner() != RoleDirectory.SUPERUSER || each.grants() != null)
                 .forEach(changes::put);
         putComments(all, numbers);
+        own.tables()
+                .values()
+                .forEach(old -> RestoredReplication.follow(old, past, numbers, session));
         foreignKeys.validate(own.tables().values(), numbers);
         own.tables().values().forEach(new StaleIndexes(past, numbers, meta, session)::rebuildIn);
     }

@@ -28,13 +28,18 @@ public final class CapturedChanges {
     /// What a leaf may send to its gateway.
     private static final int LEAF_BYTES_MAX = 1 << 20;
 
+    private static final int KEPT_TABLES_MAX = 16;
+
     private final ChangeLog log;
     private final long database;
     private final Supplier<Transaction> transaction;
     private final Reservation memory;
 
-    /// By oid. Looked up by key only.
+    /// By oid, for `tablesSchema`. A few outlast the transaction, since making a layout costs more than logging a row.
+    /// Looked up by key only.
     private final Map<Long, PublishedTable> tables = new HashMap<>();
+
+    private @Nullable Schema tablesSchema;
 
     /// The layout that a reader will have for each table at this point. Looked up by key only.
     private final Map<Long, ByteSlice> described = new HashMap<>();
@@ -73,12 +78,17 @@ public final class CapturedChanges {
         return published == null ? null : new TableCapture(this, published, names.get());
     }
 
+    @SuppressWarnings("ReferenceEquality") // Schemas are immutable, and costly to compare.
     private @Nullable PublishedTable published(TableDescriptor table, Schema schema) {
+        if (tablesSchema != null && tablesSchema != schema) {
+            forgetTables();
+        }
         if (schema.replication().publications().isEmpty()) {
             return null;
         }
+        tablesSchema = schema;
         PublishedTable known = tables.get(table.oid());
-        if (known == null || !known.isFor(table, schema)) {
+        if (known == null || !known.isFor(table)) {
             known = new PublishedTable(table, schema);
             tables.put(table.oid(), known);
         }
@@ -164,10 +174,17 @@ public final class CapturedChanges {
 
     /// The transaction is over.
     public void clear() {
-        if (tail != null || !tables.isEmpty()) {
+        if (tail != null || !described.isEmpty()) {
             rollbackTo(Mark.NONE);
-            tables.clear();
         }
+        if (tables.size() > KEPT_TABLES_MAX) {
+            forgetTables();
+        }
+    }
+
+    private void forgetTables() {
+        tables.clear();
+        tablesSchema = null;
     }
 
     /// Commits the transaction with its head.

@@ -47,9 +47,9 @@ final class PublishedTable {
         logged = replication.isCapturing() ? actions : 0;
     }
 
-    @SuppressWarnings("ReferenceEquality") // Both are immutable, and costly to compare.
-    boolean isFor(TableDescriptor otherTable, Schema otherSchema) {
-        return table == otherTable && schema == otherSchema;
+    @SuppressWarnings("ReferenceEquality") // Descriptors are immutable, and costly to compare.
+    boolean isFor(TableDescriptor other) {
+        return table == other;
     }
 
     long oid() {

@@ -72,24 +72,15 @@ public final class SlotStream implements ChangeStream {
 
     @Override
     public @Nullable ByteSlice next() {
-        Cancellation.check();
         long now = env.clock().nanos();
-        if (confirmed > saved && now - savedNanos >= SAVE_NANOS) {
-            save();
-        }
-        if (now - checkedNanos >= KEEPALIVE_NANOS) {
-            owner.check();
-            checkedNanos = now;
-        }
+        tendSlot(now);
         boolean asksForReply =
                 timeoutNanos > 0 && !hasAskedForReply && now - heardNanos > timeoutNanos / 2;
         if (isKeepaliveDue || asksForReply || now - keepaliveNanos >= KEEPALIVE_NANOS) {
             return keepalive(asksForReply, now);
         }
         if (hasAskedForReply && now - heardNanos > timeoutNanos) {
-            throw new QuorateException(
-                    ErrorCode.CONNECTION_FAILURE,
-                    "terminating walsender process due to replication timeout");
+            throw timedOut();
         }
         if (decoder.isDrained() && now - pollNanos >= 0) {
             long limit = log.readable() - Lsn.of(LAG_MILLIS);
@@ -105,6 +96,32 @@ public final class SlotStream implements ChangeStream {
         }
         // A subscriber acts on a position when it has caught up.
         return decoder.isDrained() && hasSentSinceKeepalive ? keepalive(false, now) : null;
+    }
+
+    @Override
+    public void whileBlocked() {
+        long now = env.clock().nanos();
+        tendSlot(now);
+        if (timeoutNanos > 0 && now - heardNanos > timeoutNanos) {
+            throw timedOut();
+        }
+    }
+
+    private void tendSlot(long now) {
+        Cancellation.check();
+        if (confirmed > saved && now - savedNanos >= SAVE_NANOS) {
+            save();
+        }
+        if (now - checkedNanos >= KEEPALIVE_NANOS) {
+            owner.check();
+            checkedNanos = now;
+        }
+    }
+
+    private static QuorateException timedOut() {
+        return new QuorateException(
+                ErrorCode.CONNECTION_FAILURE,
+                "terminating walsender process due to replication timeout");
     }
 
     @Override

@@ -13,6 +13,9 @@ public interface ChangeStream extends AutoCloseable {
 
     void receive(ByteSlice message);
 
+    /// In place of [#next] while the client does not read. Throws if the stream is to end.
+    void whileBlocked();
+
     /// Stores what the client has confirmed, and releases the slot.
     @Override
     void close();

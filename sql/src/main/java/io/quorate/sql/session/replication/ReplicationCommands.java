@@ -86,6 +86,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
     public Reply run(String text) {
         session.transactions().requireUsable();
         session.refreshSchema();
+        slots.requirePrivilege();
         CommandTokens tokens = new CommandTokens(text);
         return switch (tokens.word()) {
             case "identify_system" -> identify(tokens);

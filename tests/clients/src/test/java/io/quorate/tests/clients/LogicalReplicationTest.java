@@ -135,7 +135,11 @@ class LogicalReplicationTest {
                 Connection session = replicate(1, "quorate")) {
             Rows.execute(
                     admin, "CREATE ROLE feed_plain LOGIN PASSWORD 'plain'; CREATE PUBLICATION p");
-            refused("42501", () -> replicate(1, "feed_plain"));
+            try (Connection plain = replicate(1, "feed_plain")) {
+                assertThat(Rows.query(plain, "SELECT current_user")).containsExactly("feed_plain");
+                refused("42501", () -> Rows.execute(plain, "IDENTIFY_SYSTEM"));
+                refused("42501", () -> start(plain, "rules"));
+            }
             Rows.execute(
                     session,
                     "CREATE_REPLICATION_SLOT rules TEMPORARY LOGICAL pgoutput NOEXPORT_SNAPSHOT");

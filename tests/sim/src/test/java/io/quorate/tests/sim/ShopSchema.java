@@ -34,6 +34,7 @@ public final class ShopSchema {
                     "ALTER TABLE shop.orders ENABLE ROW LEVEL SECURITY",
                     "CREATE POLICY paid ON shop.orders TO clerk USING (state = 'paid')",
                     "GRANT SELECT, UPDATE (note) ON shop.orders TO clerk",
+                    "ALTER TABLE shop.orders REPLICA IDENTITY FULL",
                     "COMMENT ON COLUMN shop.orders.note IS 'free text'",
                     "CREATE TABLE shop.visit (day int, customer int REFERENCES shop.customer) PARTITION BY RANGE (day)",
                     "CREATE INDEX ON shop.visit (customer)",
@@ -53,7 +54,7 @@ public final class ShopSchema {
                     "SELECT md5(string_agg(o::text, '' ORDER BY id)) FROM shop.orders o",
                     "SELECT tableoid::regclass::text, count(*), sum(day) FROM shop.visit GROUP BY 1 ORDER BY 1",
                     "SELECT count(*) FROM shop.orders WHERE tags @> '{t1}'",
-                    "SELECT relname, relkind::text, relowner::regrole::text, relacl::text, relrowsecurity::text FROM pg_class"
+                    "SELECT relname, relkind::text, relreplident::text, relowner::regrole::text, relacl::text, relrowsecurity::text FROM pg_class"
                             + " WHERE relnamespace = 'shop'::regnamespace ORDER BY 1",
                     "SELECT indexdef FROM pg_indexes WHERE schemaname = 'shop' ORDER BY 1",
                     "SELECT conname, replace(pg_get_constraintdef(oid), ' NOT VALID', '') FROM pg_constraint"

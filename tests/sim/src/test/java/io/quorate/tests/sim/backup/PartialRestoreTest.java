@@ -35,6 +35,8 @@ class PartialRestoreTest {
         cluster.sql(ShopSchema.ROLES + "; " + ShopSchema.CREATE);
         cluster.sql(
                 "ALTER DATABASE quorate SET work_mem = '5MB'; CREATE VIEW totals AS SELECT sum(amount) FROM shop.orders");
+        cluster.sql(
+                "CREATE PUBLICATION few FOR TABLE shop.customer (id) WHERE (id > 1); ALTER PUBLICATION few OWNER TO keeper");
         List<String> before = description(cluster, FIRST);
         cluster.backup(directory, false, Duration.ofHours(1));
         Timestamp intact = cluster.now();
@@ -82,6 +84,13 @@ class PartialRestoreTest {
         cluster.sql(ShopSchema.ROLES);
         cluster.restorePart(directory, null, whole);
         assertThat(description(cluster, "whole")).isEqualTo(before);
+        assertThat(
+                        cluster.sql(
+                                0,
+                                "whole",
+                                "SELECT concat_ws(' ', pubowner::regrole, tablename, attnames, rowfilter)"
+                                        + " FROM pg_publication JOIN pg_publication_tables USING (pubname)"))
+                .containsExactly("keeper customer {id} (id > 1)");
 
         for (String table : List.of("shop.customer", "shop.orders", "shop.visit")) {
             cluster.restorePart(directory, null, new Selection(FIRST, table, null, "parts"));

@@ -32,13 +32,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// A consumer creates a slot beside running writers, copies the tables at its snapshot and follows it, on any node and
 /// across faults, splits and garbage collection. Its copy must balance after each transaction and end equal to the tables.
 final class ChangeFeedRun {
-    private static final int ACCOUNTS = 8;
-    private static final int COMMITS_MIN = 25;
 
     private static final List<FaultKind> FAULTS =
             List.of(
@@ -48,7 +45,21 @@ final class ChangeFeedRun {
                     FaultKind.PAUSE,
                     FaultKind.BAD_NETWORK);
 
+    /// A planted fault, which the checks must notice.
+    enum Flaw {
+        NONE,
+        /// The stream leaves out one half of a transfer.
+        TORN_TRANSACTION,
+        /// The slot moves past transactions that the consumer has not got.
+        SKIPPED_TRANSACTIONS,
+        /// The slot forgets a confirmation.
+        LOST_CONFIRMATION
+    }
+
     private final SimWorld world;
+    private final Flaw flaw;
+    private final FeedWorkload workload = new FeedWorkload();
+    private final int firstKind;
     private final SimRandom random;
     private final Gateways gateways;
 
@@ -64,13 +75,16 @@ final class ChangeFeedRun {
     /// A stream has stored this confirmation.
     private long confirmed;
 
-    private int tablesMade;
+    private int changes;
+    private boolean hasSlot;
     private boolean isWriting = true;
     private boolean isOver;
 
-    private ChangeFeedRun(SimWorld world) {
+    private ChangeFeedRun(SimWorld world, Flaw flaw) {
         this.world = world;
+        this.flaw = flaw;
         random = world.random("run");
+        firstKind = random.nextInt(FeedWorkload.KINDS);
         gateways =
                 new Gateways(
                         world,
@@ -79,29 +93,14 @@ final class ChangeFeedRun {
                         SnapshotConfig.STANDARD);
     }
 
-    static void run(long seed) {
+    static void run(long seed, Flaw flaw) {
         try (SimWorld world = new SimWorld(seed)) {
-            new ChangeFeedRun(world).run();
+            new ChangeFeedRun(world, flaw).run();
         }
     }
 
     private void run() {
-        world.run(
-                world.env(),
-                () ->
-                        gateways.retry(
-                                random,
-                                (_, sql) ->
-                                        script(
-                                                sql,
-                                                """
-                                                CREATE TABLE account (k int PRIMARY KEY, v int); \
-                                                INSERT INTO account SELECT generate_series(1, %d), 0; \
-                                                ALTER TABLE account SPLIT AT (3), (6); \
-                                                CREATE TABLE note (k int PRIMARY KEY, v text); \
-                                                CREATE PUBLICATION everything FOR ALL TABLES\
-                                                """
-                                                        .formatted(ACCOUNTS))));
+        world.run(world.env(), () -> gateways.retry(random, (_, sql) -> FeedWorkload.create(sql)));
         FaultPlan plan =
                 new FaultPlan(
                         FAULTS,
@@ -112,9 +111,9 @@ final class ChangeFeedRun {
         faults.start();
         List<Tasks.Task> writers =
                 List.of(
-                        repeat("teller 1", 200, (_, sql, own) -> script(sql, transfer(own))),
-                        repeat("teller 2", 200, (_, sql, own) -> script(sql, transfer(own))),
-                        repeat("changer", 500, (_, sql, own) -> change(sql, own)),
+                        repeat("teller 1", 200, (_, sql, own) -> FeedWorkload.transfer(sql, own)),
+                        repeat("teller 2", 200, (_, sql, own) -> FeedWorkload.transfer(sql, own)),
+                        repeat("changer", 200, (_, sql, own) -> change(sql, own)),
                         repeat(
                                 "leader mover",
                                 1_000,
@@ -128,9 +127,9 @@ final class ChangeFeedRun {
                             while (!attempt(this::subscribe)) {
                                 world.env().tasks().sleepNanos(200_000_000);
                             }
-                            while (!faults.over() || applied.size() < COMMITS_MIN) {
-                                attempt((node, _) ->
-                                        follow(node, position + Lsn.of(random.between(1, 2_000))));
+                            hasSlot = true;
+                            while (!faults.over() || changes < FeedWorkload.KINDS) {
+                                attempt(this::followAWhile);
                                 world.env().tasks().sleepNanos(random.between(1, 2_500_000_000L));
                             }
                             isWriting = false;
@@ -163,8 +162,7 @@ final class ChangeFeedRun {
                                             try {
                                                 step.on(node, sql, own);
                                             } catch (QuorateException error) {
-                                                if (!error.sqlState()
-                                                        .matches("08007|42701|55000")) {
+                                                if (!error.sqlState().equals("08007")) {
                                                     ClientTransaction.requireAbort(error);
                                                 }
                                             }
@@ -177,78 +175,16 @@ final class ChangeFeedRun {
                         });
     }
 
-    private static String transfer(SimRandom own) {
-        int payer = 1 + own.nextInt(ACCOUNTS);
-        int payee = 1 + (payer + own.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
-        String pay = "UPDATE account SET v = v - 5 WHERE k = " + payer;
-        String receive = "UPDATE account SET v = v + 5 WHERE k = " + payee;
-        return switch (own.nextInt(4)) {
-            case 0 ->
-                    "UPDATE account SET v = v + CASE k WHEN %d THEN -1 ELSE 1 END WHERE k IN (%1$d, %d)"
-                            .formatted(payer, payee);
-            case 1 ->
-                    "BEGIN; %s; SAVEPOINT s; %1$s; ROLLBACK TO s; %s; COMMIT"
-                            .formatted(pay, receive);
-            case 2 -> "BEGIN ISOLATION LEVEL SERIALIZABLE; %s; %s; COMMIT".formatted(pay, receive);
-            default -> "BEGIN; %s; SELECT pg_sleep(0.2); %s; COMMIT".formatted(pay, receive);
-        };
-    }
-
+    /// Takes the kinds in turn, so that every run has all of them.
     private void change(SqlConversation sql, SimRandom own) {
-        int from = own.nextInt(60);
-        // The long ones fill several chunks.
-        String rows =
-                "SELECT n AS k, repeat('%c', %d) AS v FROM generate_series(%d, %d) n"
-                        .formatted(
-                                (char) ('a' + own.nextInt(26)),
-                                own.chance(0.25) ? 7_000 : 5,
-                                from,
-                                from + own.nextInt(25));
-        String upsert =
-                "INSERT INTO note (k, v) " + rows + " ON CONFLICT (k) DO UPDATE SET v = excluded.v";
-        switch (own.nextInt(10)) {
-            case 0, 1 -> sql.execute(upsert);
-            case 2 ->
-                    sql.pipeline(
-                            List.of(
-                                    upsert,
-                                    "DELETE FROM note WHERE k = " + from,
-                                    "UPDATE note SET v = 'p' WHERE k = " + (from + 1)));
-            case 3 ->
-                    script(
-                            sql,
-                            "BEGIN; %s; SAVEPOINT s; DELETE FROM note; %1$s; ROLLBACK TO s; COMMIT"
-                                    .formatted(upsert));
-            case 4 -> sql.execute("DELETE FROM note WHERE k % 3 = " + from % 3);
-            case 5 -> sql.execute("UPDATE note SET k = k + 1");
-            case 6 -> {
-                script(sql, "BEGIN; TRUNCATE note");
-                sql.copyIn(
-                        "COPY note (k, v) FROM STDIN",
-                        from + "\tloaded\n" + (from + 1) + "\tloaded\n");
-                sql.execute("COMMIT");
-            }
-            case 7 -> sql.execute("CREATE TABLE made%d AS %s".formatted(tablesMade++, rows));
-            case 8 ->
-                    script(
-                            sql,
-                            "BEGIN; %s; ALTER TABLE note ALTER k TYPE %s; UPDATE note SET v = 'retyped' WHERE k = %d; COMMIT"
-                                    .formatted(
-                                            upsert, own.chance(0.5) ? "numeric" : "bigint", from));
-            default -> sql.execute("ALTER TABLE note ADD c" + from + " int DEFAULT 1");
-        }
-    }
-
-    private static boolean script(SqlConversation sql, String statements) {
-        Stream.of(statements.split("; ")).forEach(sql::execute);
-        return true;
+        workload.change((firstKind + changes) % FeedWorkload.KINDS, sql, own);
+        changes += hasSlot ? 1 : 0;
     }
 
     // The consumer.
 
     /// False if a fault got in the way.
     private boolean attempt(Gateways.Work<Boolean> work) {
-
         return Boolean.TRUE.equals(
                 gateways.call(
                         random,
@@ -278,7 +214,7 @@ final class ChangeFeedRun {
                                     session.runCommand(
                                             "CREATE_REPLICATION_SLOT feed LOGICAL pgoutput"))
                             .row();
-            script(
+            FeedWorkload.script(
                     sql,
                     "BEGIN ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '"
                             + slot.get(2)
@@ -310,6 +246,14 @@ final class ChangeFeedRun {
         return tables;
     }
 
+    private boolean followAWhile(Cluster.Node node, SqlConversation sql) {
+        if (flaw == Flaw.SKIPPED_TRANSACTIONS) {
+            sql.execute("SELECT pg_replication_slot_advance('feed', pg_current_wal_lsn())");
+        }
+        long now = (Long) sql.execute("SELECT pg_current_wal_lsn()").getFirst()[0];
+        return follow(node, random.between(position, now + Lsn.of(1_000)));
+    }
+
     private boolean follow(Cluster.Node node, long until) {
         try (ReplicationSession session = gateways.replicate(node)) {
             String command =
@@ -329,7 +273,6 @@ final class ChangeFeedRun {
 
     /// Returns the last position that it has confirmed.
     private long consume(ChangeStream stream, long until, Env env) {
-
         long stored = confirmed;
         PgOutputReader reader = new PgOutputReader();
         List<Message> transaction = new ArrayList<>();
@@ -338,7 +281,6 @@ final class ChangeFeedRun {
         long reported = 0;
         while (reached < until) {
             ByteSlice data = stream.next();
-
             if (data == null) {
                 env.tasks().sleepNanos(stream.pauseNanos());
                 continue;
@@ -359,13 +301,17 @@ final class ChangeFeedRun {
                         .isGreaterThan(reached)
                         .as("nothing confirmed is repeated")
                         .isGreaterThan(stored);
+                if (flaw == Flaw.TORN_TRANSACTION
+                        && transaction.getLast().tables().contains("account")) {
+                    transaction.removeLast();
+                }
                 apply(lsn, transaction);
                 transaction.clear();
             }
             reached = Math.max(reached, lsn);
             position = Math.max(position, reached);
             if (random.chance(0.3)) {
-                stream.receive(status(reached));
+                stream.receive(status(flaw == Flaw.LOST_CONFIRMATION ? 0 : reached));
                 reported = reached;
             }
         }
@@ -395,7 +341,7 @@ final class ChangeFeedRun {
             Map<String, String> rows =
                     copy.computeIfAbsent(change.tables().getFirst(), _ -> new TreeMap<>());
             if (change.kind() == 'T') {
-                rows.clear();
+                change.tables().forEach(table -> copy.put(table, new TreeMap<>()));
             } else if (change.kind() != 'I') {
                 assertThat(rows.remove(change.key().get("k")))
                         .as("the old row of %s", change.text())

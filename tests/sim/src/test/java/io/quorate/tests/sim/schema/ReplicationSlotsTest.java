@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
@@ -50,6 +51,91 @@ class ReplicationSlotsTest {
                     assertThat(run(KINDS)).isEqualTo("");
                     run("INSERT INTO t VALUES (2)", "INSERT INTO later VALUES (2)");
                     assertThat(run(KINDS)).isEqualTo("BRICBRIC");
+                });
+    }
+
+    @Test
+    void aTransactionWithAnOlderSchemaLogsOrFails() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "ALTER SYSTEM SET history_retention = '10min'",
+                            "CREATE TABLE t (id int)",
+                            "CREATE TABLE later (id int)",
+                            "CREATE PUBLICATION p FOR TABLE t");
+                    String drop = "SELECT pg_drop_replication_slot('s')";
+                    assertThat(after("INSERT INTO t VALUES (1)", CREATE)).isEqualTo("40001");
+                    assertThat(
+                                    after(
+                                            "INSERT INTO later VALUES (1)",
+                                            "ALTER PUBLICATION p ADD TABLE later"))
+                            .isEqualTo("40001");
+                    run(drop, "DROP PUBLICATION p", "CREATE PUBLICATION p FOR ALL TABLES");
+                    assertThat(
+                                    after(
+                                            "INSERT INTO t VALUES (1)",
+                                            "DROP TABLE t",
+                                            CREATE,
+                                            "FLASHBACK TABLE t TO BEFORE DROP"))
+                            .isEqualTo("40001");
+                    run(drop);
+                    assertThat(after("CREATE TABLE made AS SELECT 1 AS id", CREATE))
+                            .isIn("40001", "BRIC");
+                    run(drop);
+                    assertThat(
+                                    after(
+                                            "CREATE TABLE new (id int); INSERT INTO new VALUES (1)",
+                                            CREATE))
+                            .isIn("40001", "BRIC");
+                });
+    }
+
+    /// The SQLSTATE or the messages of a transaction that takes its snapshot before another session's statements.
+    private Object after(String writes, String... others) {
+        return gateways.call(
+                random,
+                (_, sql) -> {
+                    sql.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
+                    sql.execute("SELECT count(*) FROM pg_class");
+                    run(others);
+                    try {
+                        List.of(writes.split("; ")).forEach(sql::execute);
+                        sql.execute("COMMIT");
+                    } catch (QuorateException error) {
+                        return error.sqlState();
+                    }
+                    return run(KINDS);
+                });
+    }
+
+    @Test
+    void rowsOfThePastAreLoggedOrRefusedOrAnnounced() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "ALTER SYSTEM SET history_retention = '10min'",
+                            "CREATE TABLE t (id int)",
+                            "INSERT INTO t VALUES (1), (2)",
+                            "CREATE PUBLICATION p FOR ALL TABLES",
+                            CREATE);
+                    sleep(1);
+                    run("CREATE TABLE old AS SELECT * FROM t AS OF SYSTEM TIME '-500ms'");
+                    run("TRUNCATE t");
+                    gateways.call(
+                            random,
+                            (_, sql) -> {
+                                String back = "FLASHBACK TABLE t TO BEFORE TRUNCATE";
+                                assertThatThrownBy(() -> sql.execute(back))
+                                        .hasMessageContaining("a replication slot follows it");
+                                sql.execute(back + " RENAME TO copy");
+                                return assertThat(sql.takeNotices())
+                                        .contains(
+                                                "table \"copy\" is published, but its restored rows are not streamed");
+                            });
+                    run("INSERT INTO copy VALUES (3)");
+                    assertThat(run(KINDS)).isEqualTo("BRIIC" + "BRTC" + "BRIC");
                 });
     }
 
