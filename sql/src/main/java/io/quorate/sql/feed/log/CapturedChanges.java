@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -132,6 +133,8 @@ public final class CapturedChanges {
         ByteWriter out = new ByteWriter();
         out.putInt(0);
         entry.write(out);
+        // As much as a reader needs: it could never pass a change that is too large for it.
+        StatementMemory.need(4L * out.length());
         out.setInt(0, out.length() - Integer.BYTES);
         append(out.intoSlice());
     }

@@ -7,7 +7,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
@@ -86,11 +85,10 @@ final class ChangeFeedRun {
         random = world.random("run");
         firstKind = random.nextInt(FeedWorkload.KINDS);
         gateways =
-                new Gateways(
+                Gateways.withHolds(
                         world,
                         new SplitConfig(
-                                random.between(20_000, 200_000), 0, 200_000_000L, 1_000_000_000L),
-                        SnapshotConfig.STANDARD);
+                                random.between(20_000, 200_000), 0, 200_000_000L, 1_000_000_000L));
     }
 
     static void run(long seed, Flaw flaw) {
@@ -137,7 +135,7 @@ final class ChangeFeedRun {
                             judge();
                             isOver = true;
                         });
-        boolean ended = world.runUntil(() -> isOver, Duration.ofMinutes(6));
+        boolean ended = world.runUntil(() -> isOver, Duration.ofMinutes(2));
         HaltJudge.judge(world, plan);
         assertThat(ended).as("the consumer catches up after %s", plan).isTrue();
     }
@@ -192,13 +190,13 @@ final class ChangeFeedRun {
                             try {
                                 return work.on(node, sql);
                             } catch (QuorateException error) {
+                                assertThat(hasSlot && error.code() == ErrorCode.SNAPSHOT_TOO_OLD)
+                                        .as("the slot holds its changes: %s", error)
+                                        .isFalse();
                                 // The lock of a dead node's session lasts for some seconds, and
                                 // then its unfinished slot is removed.
                                 if (!error.sqlState()
-                                        .matches(
-                                                applied.isEmpty()
-                                                        ? "55006|42710|42704"
-                                                        : "55006")) {
+                                        .matches(!hasSlot ? "55006|42710|42704" : "55006")) {
                                     ClientTransaction.requireAbort(error);
                                 }
                                 return false;

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The nodes of a simulated cluster as clients see them: any may die in the middle of a request.
 final class Gateways {
@@ -44,8 +46,23 @@ final class Gateways {
     }
 
     Gateways(SimWorld world, SplitConfig split, SnapshotConfig snapshots) {
+        this(world, snapshots, clients -> new Cluster(world, split, clients));
+    }
+
+    /// Only the SQL engines collect garbage, so what they hold back stays.
+    static Gateways withHolds(SimWorld world, SplitConfig split) {
+        return new Gateways(
+                world,
+                SnapshotConfig.STANDARD,
+                clients -> Cluster.withoutCollector(world, split, clients));
+    }
+
+    private Gateways(
+            SimWorld world,
+            SnapshotConfig snapshots,
+            Function<Consumer<Cluster.Node>, Cluster> start) {
         this.world = world;
-        cluster = new Cluster(world, split, this::started);
+        cluster = start.apply(this::started);
         cluster.sendSnapshotsBy(snapshots);
         assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
     }

@@ -7,6 +7,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.SplitConfig;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
@@ -30,7 +31,7 @@ class ReplicationSlotsTest {
 
     private final SimWorld world = new SimWorld(1);
     private final SimRandom random = world.random("test");
-    private final Gateways gateways = new Gateways(world);
+    private final Gateways gateways = Gateways.withHolds(world, SplitConfig.STANDARD);
 
     @AfterEach
     void close() {
