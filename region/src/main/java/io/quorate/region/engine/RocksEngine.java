@@ -87,7 +87,7 @@ public final class RocksEngine implements StorageEngine {
     private final AtomicLong ingestions = new AtomicLong();
     private final DiskFullWait diskFull = new DiskFullWait();
     private final SpaceReclaimer reclaimer;
-    private final SmallFileMerger merger;
+    private final List<SmallFileMerger> mergers;
     private final ColumnFamilyHandle[] families;
     private final int[] familyIds;
     private final List<RangeSizes> sizes;
@@ -146,9 +146,16 @@ public final class RocksEngine implements StorageEngine {
         newest = own(owned, new ReadOptions());
         persistedOnly = own(owned, new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER));
         reclaimer = own(owned, new SpaceReclaimer(this, db, backlog.fileBytes()));
-        merger =
-                new SmallFileMerger(
-                        db, backlog.fileBytes(), errors.home()::freeBytes, () -> isStopping);
+        mergers =
+                handles.stream()
+                        .map(handle ->
+                                new SmallFileMerger(
+                                        db,
+                                        handle,
+                                        backlog.fileBytes(),
+                                        errors.home()::freeBytes,
+                                        () -> isStopping))
+                        .toList();
     }
 
     /// Opens the engine in a directory, making it if need be. Throws [QuorateException] if the data
@@ -309,8 +316,8 @@ public final class RocksEngine implements StorageEngine {
             reclaimer.run();
             long ingested = ingestFiles.get();
             boolean isLoading = ingestFilesAtLastMerge.getAndSet(ingested) != ingested;
-            for (ColumnFamilyHandle family : families) {
-                merger.merge(family, isLoading);
+            for (SmallFileMerger merger : mergers) {
+                merger.merge(isLoading);
             }
             // Idle iterators keep the replaced files.
             freeIdle();
