@@ -80,6 +80,8 @@ final class EntrySorterTest {
         key.putInt(term);
         int termEnd = key.length();
         key.putInt(row);
+        // Some references are too long for a block, and some just fit.
+        key.putRaw(new byte[row % 1_000 < 4 ? 250 + row % 1_000 : 0]);
         return new IndexEntry(key.toSlice(), ByteSlice.of(term % 7), false, termEnd);
     }
 }
