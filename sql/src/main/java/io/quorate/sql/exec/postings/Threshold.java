@@ -15,8 +15,9 @@ final class Threshold implements Postings {
     /// Where rows are rechecked anyway, so few are fetched without asking further children.
     private static final int FEW_ROWS = 2;
 
-    /// Likewise after so many children in a row that have each rejected less than a quarter.
-    private static final int WEAK_CHILDREN_MAX = 3;
+    /// Likewise after so many children in a row that have each rejected less than a quarter. The trigrams of one word mostly
+    /// occur together.
+    private static final int WEAK_CHILDREN_MAX = 1;
 
     private final int needed;
     private final List<Postings> children;
