@@ -90,6 +90,12 @@ class InvertedKeysReadTest {
     }
 
     @Test
+    void regionsThatBeginInsideAnIndexAreListed() throws SQLException {
+        assertThat(query(connection, "SHOW REGIONS FROM TABLE doc").toString())
+                .contains("doc@doc_tags_idx/");
+    }
+
+    @Test
     void changesAndLocksUseTheIndex() throws SQLException {
         try {
             execute(connection, "BEGIN", "UPDATE doc SET tags = tags || 1001 WHERE id = 2");
