@@ -12,6 +12,8 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.PartitionIndex;
+import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Renumbering;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
@@ -275,7 +277,10 @@ public final class TableRestore {
                             : names.choose(schema, old.name(), root.table().name(), root.newName());
             TableDescriptor table =
                     renumbered(old, numbers).change().schema(schema).name(name).build();
-            TablePart.of(table).forEach(part -> names.require(open(part.schema()), part.name()));
+            Partitioning parts = table.partitioning();
+            if (parts != null) {
+                table = table.withPartitioning(parts.mapPartitions(part -> named(part, root)));
+            }
             UnaryOperator<IndexDescriptor> rename =
                     index ->
                             index.columnIds().isEmpty()
@@ -290,6 +295,19 @@ public final class TableRestore {
                             .build());
         }
         return tables;
+    }
+
+    /// A partition that shares its table's storage.
+    private Partitioning.Partition named(Partitioning.Partition part, Root root) {
+        String schema = open(root.schemaOf(part.schema()));
+        String name = names.choose(schema, part.name(), root.table().name(), root.newName());
+        List<PartitionIndex> indexes = new ArrayList<>(part.indexes());
+        indexes.replaceAll(index ->
+                index instanceof PartitionIndex.Inherited(long parent, long oid, String old)
+                        ? new PartitionIndex.Inherited(
+                                parent, oid, names.choose(schema, old, part.name(), name))
+                        : index);
+        return part.withName(schema, name).withIndexes(indexes);
     }
 
     private void putPrerequisites(SchemaObjects missing, Renumbering numbers) {

@@ -68,6 +68,30 @@ final class PartitionUpgradeTest {
         assertThat(checkAndWrite()).isEqualTo(TABLES.size());
     }
 
+    @Test
+    void flashbackCopiesPartitionsThatShareTheirStorage() {
+        scenario.startAs(new VersionRange(2, 2));
+        scenario.connect(1)
+                .run(
+                        """
+                        CREATE TABLE p (k int PRIMARY KEY, v int) PARTITION BY LIST (k); \
+                        CREATE TABLE p_0 PARTITION OF p FOR VALUES IN (0); \
+                        CREATE TABLE rest PARTITION OF p DEFAULT; CREATE INDEX ON p (v); \
+                        INSERT INTO p VALUES (0, 5), (1, 6)\
+                        """);
+        scenario.upgrade();
+        Connection client = scenario.connect(2);
+        client.run("TRUNCATE p");
+        client.run("FLASHBACK TABLE p TO BEFORE TRUNCATE RENAME TO q");
+        client.run("ADMIN UPGRADE PARTITIONS");
+        assertThat(client.query("ADMIN CHECK TABLE q")).isEmpty();
+        assertThat(client.query("SELECT a.v, b.v FROM q_0 a, rest_restored b")).isEqualTo("5|6");
+        assertThat(
+                        client.query(
+                                "SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace GROUP BY 1 HAVING count(*) > 1"))
+                .isEmpty();
+    }
+
     /// Starts the upgrade, and returns when it waits for a new transaction that writes the last table.
     private Promise<String> startBehind(Connection writer) {
         writer.run("BEGIN; INSERT INTO late VALUES (0, 0)");
