@@ -85,6 +85,10 @@ final class BrowserTest {
                 browser.await("No session waits for a lock");
             }
 
+            browser.click("//a[.='Overview']");
+            browser.await("Statement latency, logarithmic");
+            browser.screenshot("latency");
+
             browser.click("//button[.='Log out']");
             assertThat(browser.await("Use a SQL user")).doesNotContain("Lock waits");
             assertThat(browser.errors()).isEmpty();
