@@ -1,5 +1,7 @@
 package io.quorate.sql.textsearch;
 
+import io.quorate.common.check.Check;
+import java.util.List;
 import java.util.Locale;
 import org.tartarus.snowball.SnowballStemmer;
 import org.tartarus.snowball.ext.ArabicStemmer;
@@ -69,6 +71,40 @@ public enum Language {
 
     /// The stem of a word in lower case. A word that is all suffix stays whole.
     String stem(String word) {
+        if (word.codePointCount(0, word.length()) == word.length()) {
+            return stemChars(word);
+        }
+        // The stemmers would count a surrogate pair as two letters, so one surrogate stands in for
+        // it.
+        List<Integer> pairs =
+                word.codePoints()
+                        .filter(Character::isSupplementaryCodePoint)
+                        .distinct()
+                        .boxed()
+                        .toList();
+        Check.that(
+                pairs.size() <= Character.MAX_SURROGATE - Character.MIN_SURROGATE,
+                "long words are not stemmed");
+        StringBuilder narrow = new StringBuilder();
+        word.codePoints()
+                .forEach(each ->
+                        narrow.append(
+                                (char)
+                                        (Character.isBmpCodePoint(each)
+                                                ? each
+                                                : Character.MIN_SURROGATE + pairs.indexOf(each))));
+        StringBuilder stem = new StringBuilder();
+        stemChars(narrow.toString())
+                .chars()
+                .forEach(each ->
+                        stem.appendCodePoint(
+                                Character.isSurrogate((char) each)
+                                        ? pairs.get(each - Character.MIN_SURROGATE)
+                                        : each));
+        return stem.toString();
+    }
+
+    private String stemChars(String word) {
         SnowballStemmer stemmer = newStemmer();
         stemmer.setCurrent(word);
         stemmer.stem();
