@@ -128,9 +128,7 @@ public final class Casts {
         boolean fromString = source.category() == TypeCategory.STRING;
         if (toString && context != CastContext.IMPLICIT
                 || fromString && context == CastContext.EXPLICIT) {
-            return source.kind() == TypeKind.VOID
-                    ? null
-                    : new Coercions.ByText(source, inputType(target));
+            return new Coercions.ByText(source, inputType(target));
         }
         return null;
     }
