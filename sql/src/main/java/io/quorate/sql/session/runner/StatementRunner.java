@@ -29,6 +29,7 @@ import io.quorate.txn.api.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -299,6 +300,38 @@ public final class StatementRunner {
     /// Admits such a statement again, to go on with its next row under a new plan.
     public StatementContext readmitChild(StatementContext parent, RowStatement statement) {
         return contextOf(admit(statement, inSession, false), parent);
+    }
+
+    /// Runs a query that precedes the client's statement. If no transaction has begun, it gets one of its own, so that the
+    /// statement can still stand alone or choose its snapshot. If it turns out to write, it runs again in the session's.
+    public void runBeforeStatement(RowStatement query, Consumer<StatementContext> work) {
+        StatementContext parent = beginUtility();
+        if (transactions.isFresh()) {
+            Admission.TransactionSource ownTransaction =
+                    new Admission.TransactionSource() {
+                        @Override
+                        public Transaction open(Schema schema, CompiledPlan plan) {
+                            return transactions.beginAlone(transactions.lockMode());
+                        }
+
+                        @Override
+                        public void refused() {
+                            transactions.abandonAlone();
+                        }
+                    };
+            transactions.clock().beginStatement();
+            try {
+                work.accept(contextOf(admit(query, ownTransaction, true), parent));
+                return;
+            } catch (QuorateException error) {
+                if (!takeNeedsSessionTransaction()) {
+                    throw error;
+                }
+            } finally {
+                transactions.abandonAlone();
+            }
+        }
+        work.accept(admitChild(parent, query, false));
     }
 
     /// Admits work that reads tables without a plan. It takes no table locks.

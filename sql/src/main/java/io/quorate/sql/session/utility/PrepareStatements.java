@@ -114,13 +114,20 @@ final class PrepareStatements {
                             context);
         }
         if (handle.hasDomains(session.schema())) {
-            checkDomains(handle, values, context);
+            RowStatement checks = domainChecks(handle, values);
+            firstRow(checks, values, runner.admitChild(context, checks, false));
         }
         return values;
     }
 
-    /// Fits the values of parameters to their domains, and throws if one is refused, whether or not the statement uses it.
-    void checkDomains(StatementHandle handle, @Nullable Object[] values, StatementContext parent) {
+    /// Fits the values of a Bind message to their domains, and throws if one is refused, whether or not the statement uses it.
+    void checkDomains(StatementHandle handle, @Nullable Object[] values) {
+        RowStatement checks = domainChecks(handle, values);
+        runner.runBeforeStatement(checks, context -> firstRow(checks, values, context));
+    }
+
+    /// Fits the values to their domains, and returns the query that checks them.
+    private RowStatement domainChecks(StatementHandle handle, @Nullable Object[] values) {
         DeclaredParameters declared = handle.settledTypes();
         for (int i = 0; i < values.length; i++) {
             Object value = values[i];
@@ -128,10 +135,7 @@ final class PrepareStatements {
                 values[i] = TypmodCoercion.coerceToTypmod(handle.parameters().get(i), value, false);
             }
         }
-        firstRow(
-                new RowStatement(schema -> planner.parameterChecksOf(handle, schema), values, null),
-                values,
-                parent);
+        return new RowStatement(schema -> planner.parameterChecksOf(handle, schema), values, null);
     }
 
     private @Nullable Object evaluate(Expression argument, SqlType type, StatementContext parent) {
@@ -142,13 +146,13 @@ final class PrepareStatements {
                                         argument, Deparser.typeName(type, schema, List.of())),
                                 schema,
                                 DeclaredParameters.NONE));
-        @Nullable Object[] row = firstRow(query, new Object[0], parent);
+        @Nullable Object[] row =
+                firstRow(query, new Object[0], runner.admitChild(parent, query, false));
         return row == null ? null : row[0];
     }
 
     private @Nullable Object @Nullable [] firstRow(
-            RowStatement query, @Nullable Object[] values, StatementContext parent) {
-        StatementContext context = runner.admitChild(parent, query, false);
+            RowStatement query, @Nullable Object[] values, StatementContext context) {
         try (Execution execution =
                 query.planFor(context.schema()).start(context.execution(values))) {
             return execution.next();

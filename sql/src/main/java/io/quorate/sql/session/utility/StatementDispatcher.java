@@ -157,7 +157,7 @@ public final class StatementDispatcher implements ClientStatements {
         if (handle.hasDomains(session.schema())) {
             transactions.requireUsable();
             try {
-                prepared.checkDomains(handle, values, runner.beginUtility());
+                prepared.checkDomains(handle, values);
             } catch (QuorateException error) {
                 throw runner.visible(error);
             }
