@@ -339,10 +339,9 @@ public final class RoutineCalls {
                             ? DeclaredType.of(domain, signature.collation())
                             : DeclaredType.ofDomain(domain, schema));
         } else if (routine.outputs().size() > 1) {
-            CollationBinder.declareFields(call, outputs(routine, signature), binding);
+            CollationBinder.declareFields(call, outputs(routine, signature, given), binding);
         } else if (DeclaredType.isAnonymous(signature.resultType())) {
-            // Only the body knows the fields, and only when it runs.
-            binding.declare(call, DeclaredType.OPAQUE);
+            binding.declare(call, anonymousResult(routine, given));
         }
         return new Found(
                 routine,
@@ -352,8 +351,21 @@ public final class RoutineCalls {
                 arguments);
     }
 
+    /// Only the body knows the fields, and only when it runs.
+    private DeclaredType anonymousResult(RoutineDescriptor routine, List<Expr> given) {
+        boolean takesLocale =
+                given.stream().anyMatch(each -> DeclaredType.PLAIN.hasLocale(each.type(), schema))
+                        || call.arguments().stream()
+                                .map(each -> binding.declaredType(each.value()))
+                                .anyMatch(each -> each.hasLocale(SqlType.RECORD, schema));
+        return takesLocale || RoutineLocales.mayUseLocale(routine, schema)
+                ? DeclaredType.OPAQUE
+                : DeclaredType.PLAIN;
+    }
+
     /// A polymorphic output has the collation of the call, and any other that of its type.
-    private List<OutputColumn> outputs(RoutineDescriptor routine, Signature signature) {
+    private List<OutputColumn> outputs(
+            RoutineDescriptor routine, Signature signature, List<Expr> given) {
         List<Parameter> parameters = routine.outputs();
         List<OutputColumn> outputs = new ArrayList<>();
         for (SqlType.Field field : signature.resultType().fields()) {
@@ -367,7 +379,7 @@ public final class RoutineCalls {
                     OutputColumn.computed(field.name(), field.type())
                             .withDeclared(
                                     DeclaredType.isAnonymous(field.type())
-                                            ? DeclaredType.OPAQUE
+                                            ? anonymousResult(routine, given)
                                             : DeclaredType.of(0, collation)));
         }
         return outputs;
