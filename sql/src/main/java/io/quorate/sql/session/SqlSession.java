@@ -444,6 +444,7 @@ public final class SqlSession implements PipelinedSession, ReplicationSession, L
 
     private void endStatements() {
         parts.workspaces().endStatements();
+        parts.slots().endStatements();
         forwarder.endRequest();
         activity.rests(transactions.status());
     }

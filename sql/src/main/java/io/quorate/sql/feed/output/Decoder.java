@@ -3,7 +3,6 @@ package io.quorate.sql.feed.output;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
-import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Publication.Action;
 import io.quorate.sql.feed.log.Entry;
 import io.quorate.sql.feed.log.Layout;
@@ -17,7 +16,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the log into `pgoutput` messages for one consumer. A transaction of which nothing is published gives none. For one
@@ -29,15 +27,15 @@ public final class Decoder {
     private static final int KNOWN_BYTES_MAX = 1 << 20;
 
     private final LogReader reader;
-    private final List<Publication> publications;
+    private final WantedPublications publications;
     private final RowFilters filters;
     private final @Nullable SessionFormat format;
 
     private final Deque<LoggedTransaction> batch = new ArrayDeque<>();
     private final Deque<Message> ready = new ArrayDeque<>();
 
-    /// By encoded layout; empty where the consumer gets nothing. The maps are looked up by key only.
-    private final Map<ByteSlice, Optional<OutputTable>> known = new HashMap<>();
+    /// By encoded layout. The maps are looked up by key only.
+    private final Map<ByteSlice, Output> known = new HashMap<>();
 
     private int knownBytes;
 
@@ -50,13 +48,17 @@ public final class Decoder {
     private boolean hasBegun;
     private long position;
 
+    /// @param routes those of the layout that the consumer wanted last
+    /// @param table null if there are none
+    private record Output(Layout layout, List<Layout.Route> routes, @Nullable OutputTable table) {}
+
     /// @param lsn 0 for a description of a table or type, as in PostgreSQL
     public record Message(long lsn, long xid, ByteSlice data, boolean isCommit) {}
 
     /// @param format null for binary values
     public Decoder(
             LogReader reader,
-            List<Publication> publications,
+            WantedPublications publications,
             RowFilters filters,
             @Nullable SessionFormat format) {
         this.reader = reader;
@@ -124,7 +126,7 @@ public final class Decoder {
                 batch.removeFirst();
             }
             case Entry.Described(long table, ByteSlice layout) ->
-                    tables.compute(table, (_, _) -> outputOf(layout));
+                    tables.compute(table, (_, _) -> outputOf(layout, transaction));
             case Entry.Insert insert -> {
                 OutputTable table = publishing(insert.table(), Action.INSERT);
                 List<@Nullable ByteSlice> row = Entry.valuesOf(insert.row());
@@ -202,30 +204,29 @@ public final class Decoder {
         return Types.xid(transaction.start().value());
     }
 
-    private @Nullable OutputTable outputOf(ByteSlice encoded) {
-        Optional<OutputTable> table = known.get(encoded);
-        if (table == null) {
+    private @Nullable OutputTable outputOf(ByteSlice encoded, LoggedTransaction transaction) {
+        Output output = known.get(encoded);
+        if (output == null) {
             if (knownBytes > KNOWN_BYTES_MAX) {
                 known.clear();
                 described.clear();
                 knownBytes = 0;
             }
-            Layout layout = Layout.decode(encoded);
-            List<Layout.Route> routes = layout.routes().stream().filter(this::isWanted).toList();
-            table =
-                    routes.isEmpty()
-                            ? Optional.empty()
-                            : Optional.of(new OutputTable(layout, routes, filters));
-            known.put(ByteSlice.wrap(encoded.toByteArray()), table);
             knownBytes += encoded.length();
         }
-        return table.orElse(null);
-    }
-
-    /// The publication may have been renamed since, or dropped and created again.
-    private boolean isWanted(Layout.Route route) {
-        return publications.stream()
-                .anyMatch(each ->
-                        each.oid() == route.publication() || each.name().equals(route.name()));
+        Layout layout = output == null ? Layout.decode(encoded) : output.layout();
+        List<Layout.Route> routes =
+                layout.routes().stream()
+                        .filter(route -> publications.includes(route, transaction.commit()))
+                        .toList();
+        if (output == null || !output.routes().equals(routes)) {
+            output =
+                    new Output(
+                            layout,
+                            routes,
+                            routes.isEmpty() ? null : new OutputTable(layout, routes, filters));
+            known.put(ByteSlice.wrap(encoded.toByteArray()), output);
+        }
+        return output.table();
     }
 }

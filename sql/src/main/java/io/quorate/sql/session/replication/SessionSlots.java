@@ -3,6 +3,7 @@ package io.quorate.sql.session.replication;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -13,6 +14,7 @@ import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.feed.output.Decoder;
 import io.quorate.sql.feed.output.OutputOptions;
 import io.quorate.sql.feed.output.RowFilters;
+import io.quorate.sql.feed.output.WantedPublications;
 import io.quorate.sql.feed.slot.Slot;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.lock.SessionLocks;
@@ -22,10 +24,12 @@ import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.ObjectNames;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +47,7 @@ public final class SessionSlots implements AutoCloseable {
     private final SessionScope session;
     private final SlotStore store;
     private final ConsumedChanges consumed;
+    private final SlotEffects effects;
 
     /// By name.
     private final Map<String, Slot> temporary = new TreeMap<>();
@@ -52,6 +57,7 @@ public final class SessionSlots implements AutoCloseable {
         this.session = session;
         store = services.slots();
         consumed = new ConsumedChanges(session.transactions().undo());
+        effects = new SlotEffects(session.transactions().undo());
     }
 
     /// Waits for the running writers of published tables if it is the database's first slot. Its confirmed position is its
@@ -77,8 +83,13 @@ public final class SessionSlots implements AutoCloseable {
         }
         boolean keepsLock = false;
         try {
-            if (findLocked(name) != null) {
-                throw SlotStore.alreadyExists(name);
+            Slot existing = findLocked(name);
+            if (existing != null) {
+                Slot own = effects.repeatCreation(existing);
+                if (own == null) {
+                    throw SlotStore.alreadyExists(name);
+                }
+                return own;
             }
             Slot slot =
                     establish(
@@ -87,6 +98,7 @@ public final class SessionSlots implements AutoCloseable {
                                     database(),
                                     isTemporary,
                                     session.settings().millis(Settings.SLOT_KEEP_TIME)));
+            effects.created(slot);
             if (isTemporary) {
                 temporary.put(name, slot);
                 keepsLock = true;
@@ -109,9 +121,17 @@ public final class SessionSlots implements AutoCloseable {
 
     /// @param waits whether for the session that uses it
     void drop(String name, boolean waits) {
+        boolean isRepeated = effects.repeatDrop(name);
+        // The earlier run may have created it again.
+        if (isRepeated && store.find(name) == null) {
+            return;
+        }
         Slot slot = acquire(name, waits);
         try {
             store.delete(slot);
+            if (!isRepeated) {
+                effects.dropped(slot);
+            }
             if (temporary.remove(name) != null) {
                 release(name);
             }
@@ -227,9 +247,22 @@ public final class SessionSlots implements AutoCloseable {
                                 services.transactions().readAt(Lsn.snapshotOf(start)), workspace));
         return new Decoder(
                 services.changeLog().reader(database(), start),
-                publications(options),
+                new WantedPublications(publications(options), pastReplication()),
                 filters,
                 options.isBinary() ? null : session.format().withNames(ObjectNames.NONE));
+    }
+
+    /// A slot keeps the catalog of its unconfirmed changes from garbage collection.
+    private Function<Timestamp, Replication> pastReplication() {
+        return new Function<>() {
+            private Catalog last = services.schemas().catalog();
+
+            @Override
+            public Replication apply(Timestamp time) {
+                last = services.schemas().catalogAt(services.transactions().readAt(time), last);
+                return last.schema(database()).replication();
+            }
+        };
     }
 
     /// Throws if one does not exist.
@@ -269,6 +302,11 @@ public final class SessionSlots implements AutoCloseable {
 
     private long database() {
         return session.login().database();
+    }
+
+    /// After the last statement of a request.
+    public void endStatements() {
+        effects.clear();
     }
 
     /// Drops the temporary slots.

@@ -106,6 +106,26 @@ class LogicalReplicationTest {
     }
 
     @Test
+    void aRunningStreamFollowsTheNameWhenPublicationsExchangeTheirs() throws SQLException {
+        try (Connection writer = open();
+                Connection consumer = replicate(1, "quorate")) {
+            Rows.execute(
+                    writer,
+                    "CREATE TABLE t (id int); CREATE TABLE u (id int); CREATE PUBLICATION p FOR TABLE t; CREATE PUBLICATION q FOR TABLE u",
+                    "SELECT pg_create_logical_replication_slot('names', 'pgoutput')");
+            try (PGReplicationStream stream = start(consumer, "names")) {
+                Rows.execute(
+                        writer,
+                        "INSERT INTO t VALUES (1); INSERT INTO u VALUES (1)",
+                        "ALTER PUBLICATION p RENAME TO x; ALTER PUBLICATION q RENAME TO p; ALTER PUBLICATION x RENAME TO q",
+                        "INSERT INTO t VALUES (2); INSERT INTO u VALUES (2)");
+                assertThat(nextTransaction(stream)).hasSize(4).contains("I t N[1]");
+                assertThat(nextTransaction(stream)).hasSize(4).contains("I u N[2]");
+            }
+        }
+    }
+
+    @Test
     void onlyPublishedTablesOfADatabaseWithASlotAreLogged() throws SQLException {
         try (Connection writer = open()) {
             Rows.execute(

@@ -140,6 +140,59 @@ class ReplicationSlotsTest {
                 });
     }
 
+    @Test
+    void aNameMeansThePublicationThatHadItAtTheTimeOfTheChange() {
+        world.run(
+                world.env(),
+                () -> {
+                    String[] changes = {"INSERT INTO t VALUES (1)", "TRUNCATE u"};
+                    run(
+                            "CREATE TABLE t (id int)",
+                            "CREATE TABLE u (id int)",
+                            "CREATE PUBLICATION first FOR TABLE t",
+                            "CREATE PUBLICATION q FOR TABLE u",
+                            CREATE);
+                    run(changes);
+                    run("ALTER PUBLICATION first RENAME TO p", "CREATE PUBLICATION first");
+                    assertThat(run(KINDS)).as("nothing had the name").isEqualTo("BRIC");
+                    run("SELECT pg_replication_slot_advance('s', pg_current_wal_lsn())");
+                    run(changes);
+                    run(
+                            "ALTER PUBLICATION p RENAME TO spare",
+                            "ALTER PUBLICATION q RENAME TO p",
+                            "ALTER PUBLICATION spare RENAME TO q");
+                    run(changes);
+                    assertThat(run(KINDS)).isEqualTo("BRIC" + "BRTC");
+                });
+    }
+
+    @Test
+    void aRetriedStatementCreatesAndDropsASlotOnce() {
+        // The function's write makes the statement run again, in the session's transaction.
+        String retried = "INSERT INTO t SELECT noted(count(*)) FROM (%s) AS called";
+        String drop = "SELECT pg_drop_replication_slot('s')";
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "CREATE TABLE t (n bigint)",
+                            "CREATE FUNCTION noted(n bigint) RETURNS bigint LANGUAGE plpgsql AS 'BEGIN INSERT INTO t VALUES (0); RETURN n; END'");
+                    gateways.call(
+                            random,
+                            (_, sql) -> {
+                                sql.execute(retried.formatted(CREATE));
+                                assertThat(run(STATUS)).isEqualTo("reserved");
+                                assertThatThrownBy(() -> sql.execute(retried.formatted(CREATE)))
+                                        .hasMessageContaining("already exists");
+                                sql.execute(retried.formatted(drop));
+                                assertThat(run(STATUS)).isEqualTo("no row");
+                                return assertThatThrownBy(() -> sql.execute(drop))
+                                        .hasMessageContaining("does not exist");
+                            });
+                    assertThat(run("SELECT count(*) FROM t WHERE n = 1")).isEqualTo(2L);
+                });
+    }
+
     private void requireWaitForWriterOf(String table, String statement) {
         Promise<Boolean> hasWritten = new Promise<>();
         Tasks.Task writer =
