@@ -138,6 +138,30 @@ final class SpaceReclaimTest {
         }
     }
 
+    /// Also for files from before a restart.
+    @Test
+    void aLargeMergeIsFollowedByAPause() {
+        int keysPerFile = 3_200;
+        try (RocksEngine engine = open()) {
+            for (int file = 0; file < 70; file++) {
+                try (SstFormat.Writer writer = engine.sstFormat().newWriter(Family.WRITE)) {
+                    for (int i = 0; i < keysPerFile; i++) {
+                        writer.put(key(file * keysPerFile + i), ByteSlice.EMPTY);
+                    }
+                    engine.sstFormat().ingest(Family.WRITE, writer.finish());
+                }
+            }
+        }
+        try (RocksEngine engine = open()) {
+            engine.reclaimSpace();
+            assertThat(files()).hasSize(7);
+            engine.reclaimSpace();
+            assertThat(files()).hasSize(7);
+            engine.reclaimSpace();
+            assertThat(files()).hasSize(1);
+        }
+    }
+
     private boolean isOfEngine(File descriptor) {
         try {
             return descriptor.getCanonicalPath().startsWith(directory.toRealPath().toString());
