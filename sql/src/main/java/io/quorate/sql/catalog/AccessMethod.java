@@ -12,7 +12,7 @@ public enum AccessMethod {
     BTREE(Capability.RANGE_SCAN, Capability.RETURN_COLUMNS) {
         @Override
         public List<ColumnDescriptor> sortColumns(TableDescriptor table, IndexDescriptor index) {
-            return table.columnsOf(index);
+            return table.columnsOf(index).subList(0, index.columnIds().size());
         }
 
         @Override
