@@ -246,7 +246,8 @@ class RegionRulesTest {
         String first = reader.get("m0");
         between.run();
         assertThat(writer.commits()).isTrue();
-        world.sleep(20);
+        // A follower may learn of the commit only with the next heartbeat.
+        world.sleep(200);
         return !reader.get("m0").equals(first);
     }
 
