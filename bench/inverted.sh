@@ -16,7 +16,7 @@ rows=${ROWS:-1000000}
 rounds=${ROUNDS:-3}
 builds=${BUILDS:-1}
 seconds=${SECONDS_PER_RUN:-1} # of one search, or of inserts
-warm_up=${WARM_UP_SECONDS:-6} # of each, for the JIT compiler
+warm_up=${WARM_UP_SECONDS:-15} # of each, for the JIT compiler
 kinds=${KINDS:-jsonb tsvector trigram}
 . bench/servers.sh
 
