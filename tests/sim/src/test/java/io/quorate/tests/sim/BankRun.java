@@ -70,7 +70,11 @@ final class BankRun implements AutoCloseable {
         try (BankRun run = new BankRun(seed, switches, LOSING_DISKS)) {
             run.loser = new DiskLoser(run.world, run.cluster);
             run.run();
-            assertThat(run.world.runUntil(run.cluster::isWhole, WHOLE_WITHIN))
+            // Asking after every step would take most of the run's time.
+            for (int s = 0; s < WHOLE_WITHIN.toSeconds() && !run.cluster.isWhole(); s++) {
+                run.world.runFor(Duration.ofSeconds(1));
+            }
+            assertThat(run.cluster.isWhole())
                     .as("every node votes in every group again: %s", run.cluster)
                     .isTrue();
             return run.loser.lost();

@@ -126,11 +126,15 @@ class ExclusionSimTest {
                             ? "INSERT INTO $t VALUES " + rows
                             : "UPDATE $t SET r = %s WHERE id %% 50 = %d"
                                     .formatted(range(sql), sql.random.nextInt(50));
-            sql.run("BEGIN; " + change.replace("$t", "free"));
+            // The other rows did not conflict before.
+            String changed =
+                    String.join(
+                            ",",
+                            sql.run("BEGIN; " + change.replace("$t", "free") + " RETURNING id"));
             boolean violates =
                     sql.number(
-                                    "SELECT count(*) FROM free a, free b WHERE a.id < b.id AND "
-                                            + conflict)
+                                    "SELECT count(*) FROM free a, free b WHERE a.id = ANY ('{%s}') AND a.id <> b.id AND %s"
+                                            .formatted(changed, conflict))
                             > 0;
             if (violates) {
                 failed++;
