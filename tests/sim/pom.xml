@@ -11,8 +11,9 @@
   <artifactId>quorate-tests-sim</artifactId>
   <description>Whole clusters in the simulator.</description>
 
-  <!-- The same code runs for minutes, so the JIT's top tier pays: it halves the time of a seed. -->
-  <properties><test.jit>-XX:TieredStopAtLevel=4</test.jit></properties>
+  <!-- The same code runs for minutes, so the JIT's top tier pays: it halves the time of a seed.
+       The limits on inlining are those of a node. -->
+  <properties><test.jit>-XX:InlineSmallCode=1000 -XX:FreqInlineSize=150</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId><scope>test</scope></dependency>

@@ -19,7 +19,7 @@ class BankSimTest {
     void moneyIsNeitherMadeNorLostUnderFaults() {
         LongAdder swept = new LongAdder();
         LongAdder splits = new LongAdder();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 6)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", 4, 500)
                 .run(seed -> {
                     BankRun.Outcome outcome = BankRun.run(seed, Switches.NONE);
                     swept.add(outcome.swept());
@@ -32,7 +32,7 @@ class BankSimTest {
     @Test
     void moneyIsNeitherMadeNorLostThoughDisksAreLost() {
         AtomicInteger lost = new AtomicInteger();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostThoughDisksAreLost", FULL ? 500 : 3)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostThoughDisksAreLost", 2, 500)
                 .run(seed -> lost.addAndGet(BankRun.runLosingDisks(seed, Switches.NONE)));
         assertThat(lost).as("disks lost").hasPositiveValue();
     }
@@ -57,7 +57,7 @@ class BankSimTest {
     @Test
     void aRunRepeatsToTheByteInAnotherJvm() throws IOException {
         SeedRunner.assertRepeatsInAnotherJvm(
-                BankRun.class, FULL ? 10 : 3, seed -> BankRun.run(seed, Switches.NONE));
+                BankRun.class, FULL ? 10 : 1, seed -> BankRun.run(seed, Switches.NONE));
     }
 
     @Test

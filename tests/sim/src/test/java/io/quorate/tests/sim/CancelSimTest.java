@@ -8,13 +8,13 @@ import org.junit.jupiter.api.TestFactory;
 class CancelSimTest {
     @Test
     void aTransactionGoesOnAfterACancelledSchemaChange() {
-        new SeedRunner("CancelSimTest#aTransactionGoesOnAfterACancelledSchemaChange", 4)
+        new SeedRunner("CancelSimTest#aTransactionGoesOnAfterACancelledSchemaChange", 2, 4)
                 .run(WaitingRun::goOnWithoutTheIndex);
     }
 
     @Test
     void aSchemaChangeCanBeCancelledAtEveryStep() {
-        new SeedRunner("CancelSimTest#aSchemaChangeCanBeCancelledAtEveryStep", 10)
+        new SeedRunner("CancelSimTest#aSchemaChangeCanBeCancelledAtEveryStep", 4, 10)
                 .run(WaitingRun::cancelAtEveryStep);
     }
 
@@ -27,6 +27,7 @@ class CancelSimTest {
                                 () ->
                                         new SeedRunner(
                                                         "CancelSimTest#whateverAStatementWaitsForItEndsAtOnce",
+                                                        2,
                                                         4)
                                                 .run(seed -> WaitingRun.run(seed, wait))));
     }

@@ -9,7 +9,7 @@ class ElasticSimTest {
     @Test
     void allNodesAreReplacedUnderFaultsWithoutAnomaly() {
         AtomicReference<ElasticRun.Outcome> total = new AtomicReference<>(ElasticRun.Outcome.NONE);
-        new SeedRunner("ElasticSimTest#allNodesAreReplacedUnderFaultsWithoutAnomaly", 4)
+        new SeedRunner("ElasticSimTest#allNodesAreReplacedUnderFaultsWithoutAnomaly", 2, 50)
                 .run(seed ->
                         total.accumulateAndGet(ElasticRun.run(seed), ElasticRun.Outcome::plus));
         System.out.println(total);

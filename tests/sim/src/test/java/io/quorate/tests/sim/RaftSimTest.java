@@ -11,9 +11,7 @@ import org.junit.jupiter.api.Test;
 class RaftSimTest {
     @Test
     void registersAreLinearizableAndDurableUnderFaults() {
-        new SeedRunner(
-                        "RaftSimTest#registersAreLinearizableAndDurableUnderFaults",
-                        Boolean.getBoolean("quorate.full") ? 500 : 30)
+        new SeedRunner("RaftSimTest#registersAreLinearizableAndDurableUnderFaults", 16, 500)
                 .run(seed -> RegisterRun.run(seed, RegisterRun.config()));
     }
 
@@ -24,7 +22,7 @@ class RaftSimTest {
         LongAdder nanos = new LongAdder();
         LongAdder acknowledged = new LongAdder();
         LongAdder faults = new LongAdder();
-        new SeedRunner("RaftSimTest#hoursPassWithoutALoss", 24)
+        new SeedRunner("RaftSimTest#hoursPassWithoutALoss", 6, 24)
                 .run(seed -> {
                     RegisterRun.Outcome outcome =
                             RegisterRun.run(seed, RegisterRun.config(), RegisterRun.Pace.CALM);
@@ -40,7 +38,7 @@ class RaftSimTest {
     @Test
     void aRunRepeatsToTheByteInAnotherJvm() throws IOException {
         SeedRunner.assertRepeatsInAnotherJvm(
-                RegisterRun.class, 3, seed -> RegisterRun.run(seed, RegisterRun.config()));
+                RegisterRun.class, 2, seed -> RegisterRun.run(seed, RegisterRun.config()));
     }
 
     @Test

@@ -27,6 +27,11 @@ public final class SeedRunner {
         this.seedsByDefault = seedsByDefault;
     }
 
+    /// A test that runs more seeds under `-Pfull`.
+    public SeedRunner(String test, int shortSeeds, int fullSeeds) {
+        this(test, Boolean.getBoolean("quorate.full") ? fullSeeds : shortSeeds);
+    }
+
     /// Calls `body` with each seed, from two threads; throws what the body threw.
     public void run(LongConsumer body) {
         Long only = Long.getLong("quorate.seed");

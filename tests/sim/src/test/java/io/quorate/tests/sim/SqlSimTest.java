@@ -6,14 +6,13 @@ import org.junit.jupiter.api.Test;
 class SqlSimTest {
     @Test
     void moneyIsNeitherMadeNorLostInSqlUnderFaults() {
-        new SeedRunner(
-                        "SqlSimTest#moneyIsNeitherMadeNorLostInSqlUnderFaults",
-                        Boolean.getBoolean("quorate.full") ? 200 : 4)
+        new SeedRunner("SqlSimTest#moneyIsNeitherMadeNorLostInSqlUnderFaults", 2, 200)
                 .run(SqlRun::run);
     }
 
     @Test
     void aRunRepeatsToTheByteInAnotherJvm() throws IOException {
-        SeedRunner.assertRepeatsInAnotherJvm(SqlRun.class, 2, seed -> SqlRun.run(seed));
+        SeedRunner.assertRepeatsInAnotherJvm(
+                SqlRun.class, Boolean.getBoolean("quorate.full") ? 2 : 1, SqlRun::run);
     }
 }

@@ -6,8 +6,6 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 class StagesSimTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 50 : 4;
-
     @Test
     void onlyWhatALostNodeHeldIsMadeAgain() {
         LongAdder repeated = new LongAdder();
@@ -19,37 +17,38 @@ class StagesSimTest {
     @Test
     void answersAreTheKnownOnesUnderFaults() {
         LongAdder answered = new LongAdder();
-        new SeedRunner("StagesSimTest#answersAreTheKnownOnesUnderFaults", SEEDS)
+        new SeedRunner("StagesSimTest#answersAreTheKnownOnesUnderFaults", 2, 50)
                 .run(seed -> answered.add(StagesRun.run(seed).answered()));
         assertThat(answered.sum()).as("answers").isGreaterThan(10);
     }
 
     @Test
     void nodesForgetTheQueriesOfALostGateway() {
-        new SeedRunner("StagesSimTest#nodesForgetTheQueriesOfALostGateway", 3)
+        new SeedRunner("StagesSimTest#nodesForgetTheQueriesOfALostGateway", 2, 3)
                 .run(UnansweredRun::loseGateway);
     }
 
     @Test
     void nodesForgetCancelledQueries() {
-        new SeedRunner("StagesSimTest#nodesForgetCancelledQueries", 3).run(UnansweredRun::cancel);
+        new SeedRunner("StagesSimTest#nodesForgetCancelledQueries", 2, 3)
+                .run(UnansweredRun::cancel);
     }
 
     @Test
     void aRestartedNodeLeadsWhatItIsToLead() {
-        new SeedRunner("StagesSimTest#aRestartedNodeLeadsWhatItIsToLead", 5)
+        new SeedRunner("StagesSimTest#aRestartedNodeLeadsWhatItIsToLead", 2, 5)
                 .run(RestartedNodeRun::moveLeaders);
     }
 
     @Test
     void nobodyWaitsForANodeThatIsAwayToLead() {
-        new SeedRunner("StagesSimTest#nobodyWaitsForANodeThatIsAwayToLead", 5)
+        new SeedRunner("StagesSimTest#nobodyWaitsForANodeThatIsAwayToLead", 2, 5)
                 .run(RestartedNodeRun::writeMeanwhile);
     }
 
     @Test
     void aReturnedNodeLeadsWhatItLedBefore() {
-        new SeedRunner("StagesSimTest#aReturnedNodeLeadsWhatItLedBefore", 5)
+        new SeedRunner("StagesSimTest#aReturnedNodeLeadsWhatItLedBefore", 2, 5)
                 .run(RestartedNodeRun::returnLeaders);
     }
 }

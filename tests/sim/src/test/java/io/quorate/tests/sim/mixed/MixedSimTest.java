@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MixedSimTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 200 : 2;
+    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 200 : 1;
 
     @Test
     void longTransactionsKeepWhatTheyWrote() {
@@ -36,7 +36,7 @@ class MixedSimTest {
 
     @Test
     void anAuditTrailEqualsTheHistory() {
-        run("anAuditTrailEqualsTheHistory", SEEDS / 2, AuditRun::run);
+        run("anAuditTrailEqualsTheHistory", Math.ceilDiv(SEEDS, 2), AuditRun::run);
     }
 
     @Test

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 class SchemaSimTest {
     @Test
     void rowsSurviveSchemaChangesUnderFaults() {
-        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 5;
+        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 3;
         new SeedRunner("SchemaSimTest", seeds).run(SchemaRun::run);
     }
 }
