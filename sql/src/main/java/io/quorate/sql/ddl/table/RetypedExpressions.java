@@ -11,26 +11,31 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/// Fits a table's stored expressions to new column types. Constants keep their types where the expression
-/// stays valid. Otherwise they are read again as literals, so that `CHECK (state <> 'closed')` survives a
-/// change from text to an enum, which PostgreSQL refuses.
-
+/// Fits a table's stored expressions to new column types. An expression that is no longer valid gets the casts
+/// that were implicit under the old types, as in PostgreSQL. If that fails too, its constants are read again as
+/// literals, so that `CHECK (state <> 'closed')` survives a change from text to an enum, which PostgreSQL refuses.
 final class RetypedExpressions {
     private RetypedExpressions() {}
 
-    static TableDescriptor fit(TableDescriptor after, DdlSession session) {
+    static TableDescriptor fit(TableDescriptor before, TableDescriptor after, DdlSession session) {
         DefinitionBinder binder = session.definitions();
         List<CheckDescriptor> checks = new ArrayList<>(after.checks());
         checks.replaceAll(check ->
                 check.withExpression(
-                        fit(check.expressionSql(), tree -> binder.check(tree, after), session)));
+                        fit(
+                                check.expressionSql(),
+                                before,
+                                tree -> binder.check(tree, after),
+                                session)));
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : after.columns()) {
             String sql = column.defaultSql();
@@ -38,6 +43,7 @@ final class RetypedExpressions {
                 sql =
                         fit(
                                 sql,
+                                before,
                                 tree -> {
                                     session.typeOfIndexed(tree, false, after);
                                     return binder.key(tree, false, after);
@@ -49,17 +55,30 @@ final class RetypedExpressions {
         return after.change().checks(checks).columns(columns).build();
     }
 
-    private static String fit(String sql, Function<Expression, String> bind, DdlSession session) {
+    private static String fit(
+            String sql,
+            TableDescriptor before,
+            Function<Expression, String> bind,
+            DdlSession session) {
         Expression stored = Parser.parseExpression(sql);
         try {
             return bind.apply(stored);
         } catch (QuorateException mismatch) {
-            try {
-                return bind.apply(Trees.rewrite(stored, node -> asLiteral(node, session)));
-            } catch (QuorateException again) {
-                mismatch.addSuppressed(again);
-                throw mismatch;
+            List<Supplier<Expression>> alternatives =
+                    List.of(
+                            () ->
+                                    Parser.parseExpression(
+                                            AstPrinter.expression(
+                                                    session.definitions().deparse(sql, before))),
+                            () -> Trees.rewrite(stored, node -> asLiteral(node, session)));
+            for (Supplier<Expression> alternative : alternatives) {
+                try {
+                    return bind.apply(alternative.get());
+                } catch (QuorateException again) {
+                    mismatch.addSuppressed(again);
+                }
             }
+            throw mismatch;
         }
     }
 

@@ -95,6 +95,7 @@ final class TypeChanges {
                         withIndexedTypes(
                                 before,
                                 RetypedExpressions.fit(
+                                        before,
                                         before.withColumns(columns, before.nextColumnId()),
                                         session),
                                 session),
