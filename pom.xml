@@ -70,6 +70,9 @@
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jmh.version>1.37</jmh.version>
+    <flyway.version>13.13.0</flyway.version>
+    <hibernate.version>7.4.17.Final</hibernate.version>
+    <jooq.version>3.21.10</jooq.version>
     <archunit.version>1.5.0</archunit.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <error-prone.version>2.52.0</error-prone.version>
@@ -85,10 +88,8 @@
     <!-- Flags that only Linux has; see the profiles named linux. -->
     <test.pages></test.pages>
     <test.priority></test.priority>
-    <!-- Each module forks a compiler that lives for seconds: too short for the JIT's top tier to pay, except in sql. -->
-    <compiler.jit>-XX:TieredStopAtLevel=1</compiler.jit>
-    <!-- What every test JVM gets: a heap that need not grow, the simulator's one reflection, and native code without a warning. -->
-    <test.jvm>${test.jit} ${test.pages} ${test.priority} -Xms2g -Xmx2g -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- What every test JVM gets: a heap, metaspace and code cache whose growth causes no full collection, the simulator's one reflection, and native code without a warning. -->
+    <test.jvm>${test.jit} ${test.pages} ${test.priority} -Xms2g -Xmx2g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -166,6 +167,11 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
+      <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>${flyway.version}</version></dependency>
+      <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version></dependency>
+      <dependency><groupId>org.jooq</groupId><artifactId>jooq</artifactId><version>${jooq.version}</version></dependency>
+      <!-- Hibernate and AssertJ ask for different versions. -->
+      <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>1.18.14</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>com.google.googlejavaformat</groupId><artifactId>google-java-format</artifactId><version>${google-java-format.version}</version></dependency>
     </dependencies>
@@ -223,10 +229,8 @@
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
-            <arg>-J${compiler.jit}</arg>
-            <!-- Verifying the classes of Error Prone takes a tenth of a small module's time. -->
-            <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
-            <arg>-J-XX:-BytecodeVerificationRemote</arg>
+            <!-- Each module forks a compiler that lives for seconds: too short for the JIT's top tier to pay. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseParallelGC</arg>
             <arg>-J-Xms512m</arg>
           </compilerArgs>
@@ -257,10 +261,11 @@
   </build>
 
   <profiles>
-    <!-- Error Prone and NullAway judge every build but the inner loop's: -Dquick leaves them out. -->
+    <!-- Error Prone and NullAway check all modules in tests/lint. -Dquick leaves them out. -->
     <profile>
       <id>error-prone</id>
       <activation><property><name>!quick</name></property></activation>
+      <modules><module>tests/lint</module></modules>
       <properties>
         <!-- All of Error Prone's warnings fail the build but these: summaries are sentences
              here, not lines; a split with its surprises is meant; the order of && and || is
@@ -268,48 +273,6 @@
              references is meant where it stands; Netty's futures are told to the pipeline. -->
         <error-prone.plugin>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:JdkObsolete:OFF -Xep:RefactorSwitch:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NonApiType:OFF -Xep:BadImport:OFF -Xep:ThreadPriorityCheck:OFF -XepOpt:NullAway:OnlyNullMarked=true -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:FallThrough:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:ThreadLocalUsage:ERROR</error-prone.plugin>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-              </annotationProcessorPaths>
-            </configuration>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.children="append"><arg>${error-prone.plugin} -Xep:NullAway:ERROR</arg></compilerArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.children="append"><arg>${error-prone.plugin} -Xep:NullAway:OFF</arg></compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <id>linux</id>

@@ -12,7 +12,6 @@
   <description>Lexer, parser, binder, planner, executor, catalog.</description>
 
   <properties>
-    <compiler.jit>-XX:TieredStopAtLevel=4</compiler.jit>
     <test.forks>2</test.forks>
     <!-- SessionScriptTest takes longest. If it starts late, the other fork idles. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>

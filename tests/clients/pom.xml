@@ -11,19 +11,7 @@
   <artifactId>quorate-tests-clients</artifactId>
   <description>Real clients against a running server.</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-    <flyway.version>13.13.0</flyway.version>
-    <hibernate.version>7.4.17.Final</hibernate.version>
-    <jooq.version>3.21.10</jooq.version>
-  </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <!-- Hibernate and AssertJ ask for different versions. -->
-      <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>1.18.14</version></dependency>
-    </dependencies>
-  </dependencyManagement>
+  <properties><test.forks>2</test.forks></properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
@@ -34,8 +22,8 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>${flyway.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.jooq</groupId><artifactId>jooq</artifactId><version>${jooq.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.jooq</groupId><artifactId>jooq</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What every source file keeps to.
@@ -18,6 +19,7 @@ class SourceTest {
     private static final int LINES_MAX = 1000;
     private static final Pattern LEFT_OPEN =
             Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X|HA" + "CK)\\b");
+    private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
     private static final Pattern QUOTED_TYPE = Pattern.compile("`([A-Z][A-Za-z]+)`");
 
     @Test
@@ -62,6 +64,26 @@ class SourceTest {
             }
         }
         assertThat(silent).isEmpty();
+    }
+
+    /// The compiler passes over a folder that is missing from its list, or misspelled there.
+    @Test
+    void errorProneChecksEveryModule() {
+        Path root = Code.root();
+        String lint = Code.read(root.resolve("tests/lint/pom.xml"));
+        List<String> folders =
+                MODULE.matcher(Code.read(root.resolve("pom.xml")))
+                        .results()
+                        .map(module -> module.group(1))
+                        .filter(module -> !module.startsWith("bench/"))
+                        .flatMap(module ->
+                                Stream.of(module + "/src/main/java", module + "/src/test/java"))
+                        .filter(folder -> Files.isDirectory(root.resolve(folder)))
+                        .toList();
+        assertThat(folders)
+                .contains("sql/src/main/java", "tests/sim/src/test/java")
+                .allMatch(folder ->
+                        lint.contains("<root>${project.basedir}/../../" + folder + "</root>"));
     }
 
     @Test
