@@ -11,8 +11,6 @@
   <artifactId>quorate-tests-sqllogic</artifactId>
   <description>sqllogictest files, SQL scripts and generated statements on a cluster.</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><scope>test</scope></dependency>

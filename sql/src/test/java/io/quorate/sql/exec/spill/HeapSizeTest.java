@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 class HeapSizeTest {
     private static final int ROWS = 100_000;
     private static final int MEASUREMENTS = 5;
+    private static final double RATIO_MIN = 0.9;
+    private static final double RATIO_MAX = 1.25;
 
     @Test
     void numbersAndTextAreChargedAsTheyAre() {
@@ -73,9 +75,14 @@ class HeapSizeTest {
     /// Other threads of this process hold and drop things meanwhile: the middle one of several counts.
     private static void judge(String what, IntFunction<@Nullable Object[]> maker) {
         double[] ratios = new double[MEASUREMENTS];
-        Arrays.setAll(ratios, _ -> chargedToUsed(maker));
+        int within = 0;
+        for (int i = 0; i < MEASUREMENTS && within <= MEASUREMENTS / 2; i++) {
+            ratios[i] = chargedToUsed(maker);
+            within += ratios[i] >= RATIO_MIN && ratios[i] <= RATIO_MAX ? 1 : 0;
+        }
+        // Once most are within the bounds, so is the median, whatever the others would be.
         Arrays.sort(ratios);
-        assertThat(ratios[MEASUREMENTS / 2]).as(what).isBetween(0.9, 1.25);
+        assertThat(ratios[MEASUREMENTS / 2]).as(what).isBetween(RATIO_MIN, RATIO_MAX);
     }
 
     private static double chargedToUsed(IntFunction<@Nullable Object[]> maker) {

@@ -46,6 +46,15 @@ final class Code {
 
     /// The production classes of all modules.
     static JavaClasses production() {
+        return Production.CLASSES;
+    }
+
+    /// Imported once, on first use, because that takes many seconds.
+    private static final class Production {
+        static final JavaClasses CLASSES = importProduction();
+    }
+
+    private static JavaClasses importProduction() {
         return new ClassFileImporter()
                 .importPaths(
                         MODULES.stream()
