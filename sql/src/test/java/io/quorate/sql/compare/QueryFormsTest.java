@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// database.
 class QueryFormsTest {
     private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int QUERIES = Integer.getInteger("quorate.queries", 250);
+    private static final int QUERIES =
+            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 250 : 120);
     private static final int SHOWN_MAX = 20;
 
     /// A handful of rows.

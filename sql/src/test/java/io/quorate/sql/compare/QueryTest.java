@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 /// switched off. Even seeds analyze the tables.
 class QueryTest {
     private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int QUERIES = Integer.getInteger("quorate.queries", 1000);
+    private static final int QUERIES =
+            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 1000 : 500);
 
     /// The number of a query that differed, to begin there.
     private static final int FIRST = Integer.getInteger("quorate.first", 0);

@@ -23,13 +23,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
 
 /// Runs the scripts of `sessions/`, each in a session of its own over an empty database: blocks of a
 /// statement, `----` and what comes back, parted by blank lines. The answers are PostgreSQL 15's;
 /// only those of EXPLAIN and of a block directly below a remark `# Ours:` are our own, and only these are
 /// rewritten by `-Dregenerate=true`. `ScriptRecordingTest` fills in new blocks from PostgreSQL.
-/// `-Dquorate.scripts=a,b` runs only `a.txt` and `b.txt`.
+/// `-Dquorate.scripts=a,b` runs only `a.txt` and `b.txt`. Without it or `-Pfull`, a quarter of the scripts
+/// run again from cached plans, and another quarter from disk.
 final class SessionScriptTest {
+    private static final boolean REPEATS_ALL =
+            Boolean.getBoolean("quorate.full") || System.getProperty("quorate.scripts") != null;
+
     private static final List<String> CATALOG =
             List.of(
                     "SELECT oid, * FROM pg_class WHERE oid >= 16384 ORDER BY oid",
@@ -50,39 +55,41 @@ final class SessionScriptTest {
 
     @TestFactory
     Stream<DynamicTest> scriptsAnswerAsWritten() throws IOException {
-        return scripts((_, _) -> {});
+        return scripts().map(script -> test(script, "", () -> run(script, (_, _) -> {})));
     }
 
     /// Before each statement the same one is planned with other literals, so that it finds their plan.
     @TestFactory
     Stream<DynamicTest> scriptsAnswerTheSameByPlansOfOtherLiterals() throws IOException {
         assumeFalse(Boolean.getBoolean("regenerate"));
-        return scripts(Sisters::plan);
-    }
-
-    private static Stream<DynamicTest> scripts(BiConsumer<Session, String> before)
-            throws IOException {
-        List<Path> scripts = new ArrayList<>();
-        try (Stream<Path> files = Files.list(folder())) {
-            files.filter(SessionScriptTest::isChosen).sorted().forEach(scripts::add);
-        }
-        return scripts.stream()
+        return repeated(0)
                 .map(script ->
-                        DynamicTest.dynamicTest(
-                                script.getFileName().toString(), () -> run(script, before)));
+                        test(script, " from cached plans", () -> run(script, Sisters::plan)));
     }
 
     /// The order of rows may be another where nobody asked for one; EXPLAIN tells the difference.
     @TestFactory
     Stream<DynamicTest> scriptsAnswerTheSameFromDisk() throws IOException {
-        List<Path> scripts = new ArrayList<>();
+        return repeated(1).map(script -> test(script, " from disk", () -> runFromDisk(script)));
+    }
+
+    private static Stream<Path> scripts() throws IOException {
         try (Stream<Path> files = Files.list(folder())) {
-            files.filter(SessionScriptTest::isChosen).sorted().forEach(scripts::add);
+            return files.filter(SessionScriptTest::isChosen).sorted().toList().stream();
         }
-        return scripts.stream()
-                .map(script ->
-                        DynamicTest.dynamicTest(
-                                script.getFileName() + " from disk", () -> runFromDisk(script)));
+    }
+
+    /// Chosen by name, so that a new script moves no other into or out of a quarter.
+    private static Stream<Path> repeated(int quarter) throws IOException {
+        return scripts()
+                .filter(script ->
+                        REPEATS_ALL
+                                || Math.floorMod(script.getFileName().toString().hashCode(), 4)
+                                        == quarter);
+    }
+
+    private static DynamicTest test(Path script, String mode, Executable body) {
+        return DynamicTest.dynamicTest(script.getFileName() + mode, body);
     }
 
     private static void runFromDisk(Path script) throws IOException {

@@ -9,14 +9,15 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three `quorate node` processes.
+/// Three `quorate node` processes, each of which is killed in turn. [KillLoopTest] has the short form.
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 final class ProcessClusterTest {
     private static final String MAIN = QuorateCommand.class.getName();
     private static final String UNIQUE_VIOLATION = "23505";
     private static final int NODES = 3;
-    private static final int VICTIMS = Boolean.getBoolean("quorate.full") ? NODES : 1;
 
     @TempDir private Path directory = Path.of("");
 
@@ -33,7 +34,7 @@ final class ProcessClusterTest {
             for (String url : urls) {
                 assertThat(idsAt(url)).isEqualTo(expected);
             }
-            for (int victim = 0; victim < VICTIMS; victim++) {
+            for (int victim = 0; victim < NODES; victim++) {
                 killAndReturn(nodes, victim, expected);
             }
         }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Corpus {
     private static final int FAILURES_KEPT = 5;
 
-    /// About 500 records of most files.
-    private static final int BEGINNING_CHARS = 80_000;
+    /// About 200 records of most files, and 500 with `-Pfull`.
+    private static final int BEGINNING_CHARS = Boolean.getBoolean("quorate.full") ? 80_000 : 32_000;
 
     /// SQLite gives any value a sign; PostgreSQL has no such operator for text either.
     private static final String POSTGRESQL_FAILS_TOO =

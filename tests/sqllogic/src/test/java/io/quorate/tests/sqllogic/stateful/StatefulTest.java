@@ -30,7 +30,7 @@ final class StatefulTest {
     void inMemory() throws IOException, InterruptedException {
         try (PostgresServer postgres = startPostgres();
                 Database memory = new MemoryDatabase()) {
-            run(postgres, memory, FULL ? 60 : 6);
+            run(postgres, memory, FULL ? 60 : 3);
         }
     }
 
