@@ -69,7 +69,6 @@
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <jmh.version>1.37</jmh.version>
     <flyway.version>13.13.0</flyway.version>
     <hibernate.version>7.4.17.Final</hibernate.version>
     <jooq.version>3.21.10</jooq.version>
@@ -279,10 +278,10 @@
       <activation><os><name>linux</name></os></activation>
       <properties><test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages></properties>
     </profile>
-    <!-- Benchmarks, some of them beside other libraries; nothing else needs these. -->
+    <!-- The data generator of a benchmark; nothing else needs it. -->
     <profile>
       <id>bench</id>
-      <modules><module>bench/raft</module><module>bench/sql</module><module>bench/ignite</module><module>bench/tpch</module></modules>
+      <modules><module>bench/tpch</module></modules>
     </profile>
     <profile>
       <id>full</id>

@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
-# What many regions cost, and whether a load spreads by itself. Nodes run in one process.
+# What many regions cost: point reads on 10 and on 10,000 regions, alternating. Nodes run in one process.
 #
-#   bench/regions.sh reads      point reads on 10 and on 10,000 regions, alternating: about 7 minutes
-#   bench/regions.sh balance    pgbench -i -s 100 on four nodes, then replicas and leaders per node: about 10 minutes
-#   DATA=folder bench/regions.sh reads    keeps the two clusters there, and reuses them
+#   bench/regions.sh                about 7 minutes
+#   DATA=folder bench/regions.sh    keeps the two clusters there, and reuses them
 #
 # Needs Debian's postgresql-15 (with pgbench), python3 and Maven for the first build.
 set -euo pipefail
@@ -12,13 +11,12 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 seconds=${SECONDS_PER_RUN:-5}
 rounds=${ROUNDS:-5}
 many=${REGIONS:-10000}
-scale=${SCALE:-100}
 rows=100000
 . bench/servers.sh
 
-start() { # name, flags; sets $port and $pid
+start() { # name; sets $port and $pid
   port=$(free_ports 4)
-  $quorate start --data "${DATA:-$work}/$1" --pg-port "$port" "${@:2}" >"$work/$1.log" 2>&1 &
+  $quorate start --data "${DATA:-$work}/$1" --pg-port "$port" >"$work/$1.log" 2>&1 &
   pid=$!
   started+=("$pid")
   until ask "$port" quorate "select 1" >/dev/null 2>&1; do
@@ -92,27 +90,5 @@ P
   done
 }
 
-balance() {
-  start nodes --nodes 4
-  pgbench -i -q -s "$scale" -h 127.0.0.1 -p "$port" -U quorate quorate 2>&1 | grep '^done'
-  sleep "${SETTLE_SECONDS:-120}"
-  ask "$port" quorate "show regions" >"$work/regions"
-  python3 - "$work/regions" <<'P'
-import sys
-regions = [line.rstrip("\n").split("|") for line in open(sys.argv[1])]
-sizes = [int(region[-2]) for region in regions]
-print(f"{len(regions)} regions, {sum(sizes) / 2**20:,.0f} MiB, the largest {max(sizes) / 2**20:.0f} MiB\n")
-print("| Node | Replicas | Leaders | MiB |\n|---|---|---|---|")
-for node in "1234":
-    held = [size for region, size in zip(regions, sizes) if node in region[-3]]
-    print(f"| {node} | {len(held)} | {sum(region[-4] == node for region in regions)} | {sum(held) / 2**20:,.0f} |")
-P
-}
-
-case ${1:-} in
-  reads | balance)
-    $quorate --version >/dev/null # builds on first use
-    "$1"
-    ;;
-  *) echo "usage: bench/regions.sh reads|balance" >&2 && exit 2 ;;
-esac
+$quorate --version >/dev/null # builds on first use
+reads

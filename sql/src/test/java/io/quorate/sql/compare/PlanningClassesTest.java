@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
+import io.quorate.sql.script.Statements;
 import java.lang.management.ClassLoadingMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
@@ -20,7 +21,11 @@ final class PlanningClassesTest {
         ClassLoadingMXBean classes = ManagementFactory.getClassLoadingMXBean();
         try (Session session =
                 new LoneNode().engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
-            FirstQueriesCost.createTables(session);
+            for (String statement : SampleTables.statements(1)) {
+                if (statement.startsWith("CREATE")) {
+                    Statements.run(session, statement);
+                }
+            }
             plan(session, 0);
             long before = classes.getTotalLoadedClassCount();
             plan(session, QUERIES);
