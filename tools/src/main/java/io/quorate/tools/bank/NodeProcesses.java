@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public final class NodeProcesses implements BankCluster {
     private static final int LOG_LINES = 30;
     private static final long END_SECONDS = 10;
 
-    private final String mainClass;
+    private final UnaryOperator<List<String>> launcher;
     private final Path data;
     private final @Nullable String fault;
     private final List<Integer> peerPorts;
@@ -52,7 +53,17 @@ public final class NodeProcesses implements BankCluster {
     /// @param isRelayed whether the nodes talk through relays, so that one can be [isolated][#isolate]
     public NodeProcesses(
             String mainClass, int count, Path data, @Nullable String fault, boolean isRelayed) {
-        this.mainClass = mainClass;
+        this(arguments -> commandLine(mainClass, arguments), count, data, fault, isRelayed);
+    }
+
+    /// @param launcher makes a command line from the arguments of `quorate`; its process must become the node
+    public NodeProcesses(
+            UnaryOperator<List<String>> launcher,
+            int count,
+            Path data,
+            @Nullable String fault,
+            boolean isRelayed) {
+        this.launcher = launcher;
         this.data = data;
         this.fault = fault;
         try {
@@ -96,6 +107,10 @@ public final class NodeProcesses implements BankCluster {
 
     public int httpPort(int index) {
         return httpPorts.get(index);
+    }
+
+    public long pid(int index) {
+        return processes.get(index).pid();
     }
 
     public boolean isRunning(int index) {
@@ -210,8 +225,7 @@ public final class NodeProcesses implements BankCluster {
 
     private Process launch(int index) {
         try {
-            ProcessBuilder builder =
-                    new ProcessBuilder(commandLine(mainClass, nodeArguments(index)));
+            ProcessBuilder builder = new ProcessBuilder(launcher.apply(nodeArguments(index)));
             // The demo's own nodes take no password, and no options from the environment.
             builder.environment()
                     .keySet()

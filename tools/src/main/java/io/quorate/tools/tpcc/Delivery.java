@@ -3,6 +3,7 @@ package io.quorate.tools.tpcc;
 import java.math.BigDecimal;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /// Delivers the oldest open order of each district of a warehouse, in one database transaction.
 record Delivery(int warehouse, int carrier) implements Transaction {
@@ -30,7 +31,7 @@ record Delivery(int warehouse, int carrier) implements Transaction {
     }
 
     @Override
-    public void run(Session session) throws SQLException {
+    public Optional<PlacedOrder> run(Session session) throws SQLException {
         for (int district = 1; district <= Scale.DISTRICTS; district++) {
             ResultSet oldest = session.rows(LOCK_OLDEST, warehouse, district);
             if (oldest.next()) {
@@ -38,6 +39,7 @@ record Delivery(int warehouse, int carrier) implements Transaction {
             }
         }
         session.commit();
+        return Optional.empty();
     }
 
     private void deliver(Session session, int district, int order) throws SQLException {

@@ -82,8 +82,8 @@ public final class Driver {
     }
 
     private List<Completed> runClient(Scale scale, int number, long seed) throws SQLException {
-        try (Session session = new Session(config.urls().get(number % config.urls().size()))) {
-            Terminal terminal = new Terminal(session, scale, number, seed);
+        String url = config.urls().get(number % config.urls().size());
+        try (Terminal terminal = new Terminal(url, scale, number, seed)) {
             List<Completed> completed = new ArrayList<>();
             while (stop.getCount() > 0 && completed.size() < config.transactions()) {
                 completed.add(terminal.runNext());

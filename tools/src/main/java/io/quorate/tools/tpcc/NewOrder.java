@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /// Enters an order and takes its items from stock. One order in a hundred ends with an unknown item and is rolled back.
 ///
@@ -62,7 +63,7 @@ record NewOrder(int warehouse, int district, int customer, List<Line> lines)
     }
 
     @Override
-    public void run(Session session) throws SQLException {
+    public Optional<PlacedOrder> run(Session session) throws SQLException {
         session.row(READ_CUSTOMER, warehouse, district, customer);
         int order = session.row(NEXT_ORDER, warehouse, district).getInt(1);
         boolean allLocal = lines.stream().allMatch(line -> line.supplier() == warehouse);
@@ -84,7 +85,7 @@ record NewOrder(int warehouse, int district, int customer, List<Line> lines)
                     line.item() == UNKNOWN_ITEM ? 0 : 1, found ? 1 : 0, READ_ITEM, line.item());
             if (!found) {
                 session.rollback();
-                return;
+                return Optional.empty();
             }
             BigDecimal amount = item.getBigDecimal(1).multiply(BigDecimal.valueOf(line.quantity()));
             String districtInfo = takeFromStock(session, line);
@@ -103,6 +104,7 @@ record NewOrder(int warehouse, int district, int customer, List<Line> lines)
         }
         session.batch(INSERT_LINE, rows);
         session.commit();
+        return Optional.of(new PlacedOrder(warehouse, district, order, customer, lines.size()));
     }
 
     /// Returns the stock's information for this district.

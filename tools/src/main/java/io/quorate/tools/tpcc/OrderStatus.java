@@ -2,6 +2,7 @@ package io.quorate.tools.tpcc;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /// Reads a customer's latest order.
 record OrderStatus(CustomerChoice customer) implements Transaction {
@@ -23,7 +24,7 @@ record OrderStatus(CustomerChoice customer) implements Transaction {
     }
 
     @Override
-    public void run(Session session) throws SQLException {
+    public Optional<PlacedOrder> run(Session session) throws SQLException {
         int id = customer.resolve(session);
         session.row(READ_CUSTOMER, customer.warehouse(), customer.district(), id);
         ResultSet order = session.row(LATEST_ORDER, customer.warehouse(), customer.district(), id);
@@ -35,5 +36,6 @@ record OrderStatus(CustomerChoice customer) implements Transaction {
         }
         Session.expectRows(order.getInt(2), count, READ_LINES, key);
         session.commit();
+        return Optional.empty();
     }
 }

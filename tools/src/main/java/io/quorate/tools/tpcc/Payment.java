@@ -3,6 +3,7 @@ package io.quorate.tools.tpcc;
 import java.math.BigDecimal;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /// Books a customer's payment. 15 % of the customers belong to another warehouse.
 record Payment(int warehouse, int district, CustomerChoice customer, BigDecimal amount)
@@ -42,7 +43,7 @@ record Payment(int warehouse, int district, CustomerChoice customer, BigDecimal 
     }
 
     @Override
-    public void run(Session session) throws SQLException {
+    public Optional<PlacedOrder> run(Session session) throws SQLException {
         String warehouseName = session.row(PAY_WAREHOUSE, amount, warehouse).getString(1);
         String districtName = session.row(PAY_DISTRICT, amount, warehouse, district).getString(1);
         int id = customer.resolve(session);
@@ -77,5 +78,6 @@ record Payment(int warehouse, int district, CustomerChoice customer, BigDecimal 
                 amount,
                 warehouseName + "    " + districtName);
         session.commit();
+        return Optional.empty();
     }
 }

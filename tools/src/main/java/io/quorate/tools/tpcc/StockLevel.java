@@ -1,6 +1,7 @@
 package io.quorate.tools.tpcc;
 
 import java.sql.SQLException;
+import java.util.Optional;
 
 /// Counts the items of a district's latest orders whose stock is below a threshold.
 record StockLevel(int warehouse, int district, int threshold) implements Transaction {
@@ -19,9 +20,10 @@ record StockLevel(int warehouse, int district, int threshold) implements Transac
     }
 
     @Override
-    public void run(Session session) throws SQLException {
+    public Optional<PlacedOrder> run(Session session) throws SQLException {
         int next = session.row(NEXT_ORDER, warehouse, district).getInt(1);
         session.row(COUNT_LOW, warehouse, district, next - ORDERS, next, threshold);
         session.commit();
+        return Optional.empty();
     }
 }

@@ -5,9 +5,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /// One client. It belongs to a warehouse, and draws its transactions from a shuffled deck.
-final class Terminal {
+public final class Terminal implements AutoCloseable {
     private final Session session;
     private final RandomValues random;
     private final int warehouse;
@@ -20,18 +21,25 @@ final class Terminal {
     /// A transaction that ended as it should.
     ///
     /// @param latencyNanos of all attempts together
-    record Completed(TransactionType type, long endNanos, long latencyNanos, int retries) {}
+    public record Completed(
+            TransactionType type,
+            long endNanos,
+            long latencyNanos,
+            int retries,
+            Optional<PlacedOrder> order) {}
 
+    /// Connects to the server.
+    ///
     /// @param number from 0
-    Terminal(Session session, Scale scale, int number, long seed) {
-        this.session = session;
+    public Terminal(String url, Scale scale, int number, long seed) throws SQLException {
+        session = new Session(url);
         random = new RandomValues(seed, scale);
         warehouse = number % scale.warehouses() + 1;
         district = number / scale.warehouses() % Scale.DISTRICTS + 1;
     }
 
     /// Runs the next transaction, again after each serialization failure or deadlock.
-    Completed runNext() throws SQLException {
+    public Completed runNext() throws SQLException {
         TransactionType type = drawCard();
         Transaction transaction =
                 switch (type) {
@@ -44,9 +52,9 @@ final class Terminal {
         long start = System.nanoTime();
         for (int retries = 0; ; retries++) {
             try {
-                transaction.run(session);
+                Optional<PlacedOrder> order = transaction.run(session);
                 long end = System.nanoTime();
-                return new Completed(type, end, end - start, retries);
+                return new Completed(type, end, end - start, retries, order);
             } catch (SQLException error) {
                 if (!SqlStates.isConflict(error)) {
                     throw new SQLException(
@@ -58,6 +66,11 @@ final class Terminal {
                 session.rollback();
             }
         }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        session.close();
     }
 
     private TransactionType drawCard() {

@@ -1,7 +1,7 @@
 package io.quorate.tools.tpcc;
 
 /// The five transactions, and how many cards each has in the specification's deck of 23.
-enum TransactionType {
+public enum TransactionType {
     NEW_ORDER("new-order", 10),
     PAYMENT("payment", 10),
     ORDER_STATUS("order-status", 1),

@@ -1,0 +1,138 @@
+package io.quorate.tests.cluster.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.cluster.Await;
+import io.quorate.tools.bank.NodeProcesses;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/// One fault at a time. After each, the clients of every node and the feed must make progress.
+final class Faults {
+    /// This node is never killed, because a restart would hide its leaks.
+    static final int SURVIVOR = 0;
+
+    private final NodeProcesses nodes;
+    private final Orders orders;
+    private final Feed feed;
+    private final Journal journal;
+    private final SplittableRandom random;
+
+    /// Even a short run has these.
+    private final Queue<Kind> first = new ArrayDeque<>(List.of(Kind.values()));
+
+    private int caused;
+
+    private enum Kind {
+        PAUSE,
+        KILL,
+        PARTITION,
+        KILL_MAJORITY
+    }
+
+    Faults(
+            NodeProcesses nodes,
+            Orders orders,
+            Feed feed,
+            Journal journal,
+            SplittableRandom random) {
+        this.nodes = nodes;
+        this.orders = orders;
+        this.feed = feed;
+        this.journal = journal;
+        this.random = random;
+    }
+
+    /// A machine that is too slow leaves no time for faults.
+    void assertCaused(int faults) {
+        assertThat(caused).as("faults").isGreaterThanOrEqualTo(faults);
+    }
+
+    /// Causes a fault, heals it, and waits for progress.
+    void next() throws InterruptedException {
+        restartHalted();
+        Kind kind = first.isEmpty() ? draw() : first.remove();
+        List<Integer> victims =
+                switch (kind) {
+                    case PAUSE, PARTITION -> List.of(random.nextInt(SoakTest.NODES));
+                    case KILL -> List.of(random.nextInt(SURVIVOR + 1, SoakTest.NODES));
+                    case KILL_MAJORITY ->
+                            IntStream.range(SURVIVOR + 1, SoakTest.NODES).boxed().toList();
+                };
+        // Most are about as long as the leases; some outlast the clients' timeouts too.
+        Duration length =
+                Duration.ofMillis(
+                        random.nextInt(8) == 0
+                                ? random.nextInt(20_000, 35_000)
+                                : random.nextInt(500, 10_000));
+        String fault =
+                "%s of nodes %s for %d ms"
+                        .formatted(
+                                kind,
+                                victims.stream().map(index -> index + 1).toList(),
+                                length.toMillis());
+        caused++;
+        journal.note("FAULT " + fault);
+        journal.count("faults: " + kind, 1);
+        switch (kind) {
+            case PAUSE -> {
+                victims.forEach(nodes::pause);
+                Thread.sleep(length);
+                victims.forEach(nodes::resume);
+            }
+            case PARTITION -> {
+                victims.forEach(nodes::isolate);
+                Thread.sleep(length);
+                nodes.heal();
+            }
+            case KILL, KILL_MAJORITY -> {
+                victims.forEach(nodes::kill);
+                Thread.sleep(length);
+                victims.forEach(nodes::restart);
+                journal.note("RESTARTED");
+                victims.forEach(nodes::awaitReady);
+            }
+        }
+        journal.note("HEALED");
+        journal.check("progress after " + fault, () -> awaitProgress(kind));
+    }
+
+    private Kind draw() {
+        int percent = random.nextInt(100);
+        if (percent < 80) {
+            return percent < 40 ? Kind.PAUSE : Kind.PARTITION;
+        }
+        return percent < 97 ? Kind.KILL : Kind.KILL_MAJORITY;
+    }
+
+    private void awaitProgress(Kind kind) {
+        long start = System.nanoTime();
+        long[] before =
+                IntStream.range(0, SoakTest.NODES).mapToLong(orders::placedThrough).toArray();
+        for (int index = 0; index < SoakTest.NODES; index++) {
+            int node = index;
+            // Two answers may have been on their way.
+            Await.until(
+                    "node " + (node + 1) + " takes orders",
+                    () -> orders.placedThrough(node) > before[node] + 2);
+        }
+        long fed = feed.transactions();
+        Await.until("the feed goes on", () -> feed.transactions() > fed);
+        long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
+        journal.note("PROGRESS after " + millis + " ms");
+        journal.maximum("longest wait for progress, ms: " + kind, millis);
+    }
+
+    private void restartHalted() {
+        for (int index = 0; index < SoakTest.NODES; index++) {
+            if (!nodes.isRunning(index)) {
+                journal.problem("node " + (index + 1) + " ended by itself");
+                nodes.restart(index);
+            }
+        }
+    }
+}
