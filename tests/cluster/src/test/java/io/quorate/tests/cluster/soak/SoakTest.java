@@ -203,6 +203,8 @@ final class SoakTest {
                                 "source \"$0\" && configure_jvm && exec \"${jvm[@]}\" \"$@\"",
                                 "../../server/src/dist/libexec/jvm.sh",
                                 "-XX:TieredStopAtLevel=" + (survives ? SURVIVOR_TIER : 1),
+                                "-XX:+UnlockDiagnosticVMOptions",
+                                "-XX:-BytecodeVerificationRemote",
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 QuorateCommand.class.getName()));
