@@ -24,6 +24,7 @@ import io.quorate.txn.internal.ConstraintTransaction;
 import io.quorate.txn.internal.InsertChecks;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
+import io.quorate.txn.internal.LockChecks;
 import io.quorate.txn.read.ReadSet;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// rest to its parts: [TransactionLifetime], [Snapshots], [TransactionReads], [RowLocking], [TransactionWrites] and
 /// [TransactionEnd]. Each of them uses only those named before it.
 final class PercolatorTransaction
-        implements InternalTransaction, InsertChecks, ConstraintTransaction {
+        implements InternalTransaction, InsertChecks, LockChecks, ConstraintTransaction {
     private static final TransactionOptions READ_ONLY =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, true, true, 0);
 
@@ -502,6 +503,14 @@ final class PercolatorTransaction
     @Override
     public void checkInserts() {
         writes.checkInsertsSince(statementMark);
+    }
+
+    @Override
+    public void checkLocks() {
+        // A leaf's failed statement runs again in its root.
+        if (!lifetime.hasEnded() && !locks.table().isBorrowed()) {
+            locks.verify();
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.internal.FreshCommit;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.OracleContact;
@@ -180,6 +181,9 @@ final class TransactionEnd {
         return switch (reason) {
             case AbortReason.Conflict _ -> Conflicts.newerRow(rerun);
             case AbortReason.ReadChanged _ -> Conflicts.readChanged(rerun);
+            // The key was absent when it was locked.
+            case AbortReason.Exists(ByteSlice key) when locks.holds(key, RowLock.NO_KEY_UPDATE) ->
+                    Conflicts.lostLock();
             case AbortReason.Exists(ByteSlice key) -> reads.duplicateOf(key, rerun);
             case AbortReason.RolledBack(String why) -> Conflicts.rolledBack(why, rerun);
             case AbortReason.SchemaChanged() ->

@@ -26,6 +26,7 @@ import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.LockChecks;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -218,8 +219,12 @@ public final class StatementRunner {
     /// Commits the session's transaction. False if it had failed, and so was rolled back.
     public boolean commit() {
         return transactions.commit(() -> {
-            fireDeferred(_ -> true);
-            checkDeferred(DeferredChecker::checkAll);
+            try {
+                fireDeferred(_ -> true);
+                checkDeferred(DeferredChecker::checkAll);
+            } catch (QuorateException error) {
+                throw unlessLockLost(error);
+            }
         });
     }
 
@@ -266,10 +271,29 @@ public final class StatementRunner {
                 });
     }
 
-    /// The error without the values that the session's role may not read.
+    /// The error as the client is to get it, without the values that the session's role may not read.
     public QuorateException visible(QuorateException error) {
         return ErrorDetails.visibleTo(
-                functions.session().principal(), error, transactions.schema(), changedTables);
+                functions.session().principal(),
+                unlessLockLost(error),
+                transactions.schema(),
+                changedTables);
+    }
+
+    /// A row lock that was lost with its leader may have let in the transaction that caused a constraint violation. The
+    /// client then gets 40001, which it retries. After a savepoint this is left to the commit: the transaction may go on,
+    /// and would check all its locks for each violation.
+    private QuorateException unlessLockLost(QuorateException error) {
+        if (error.sqlState().startsWith("23")
+                && transactions.savepointCount() == 0
+                && transactions.current() instanceof LockChecks locks) {
+            try {
+                locks.checkLocks();
+            } catch (QuorateException lost) {
+                return lost;
+            }
+        }
+        return error;
     }
 
     // Statements inside others.

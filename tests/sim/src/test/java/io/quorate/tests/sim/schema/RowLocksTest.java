@@ -46,6 +46,40 @@ class RowLocksTest {
     }
 
     @Test
+    void aViolationThatALostLockAllowedIsASerializationFailure() {
+        cluster.machine(3).kill();
+        b.run(
+                "BEGIN; UPDATE job SET taken = true WHERE id = 1; INSERT INTO job VALUES (41); COMMIT");
+        assertThat(a.query("INSERT INTO job VALUES (41)")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
+    void soIsADeferredOne() {
+        b.run(
+                "CREATE TABLE run (id int PRIMARY KEY, turn int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+        cluster.machine(3).kill();
+        b.run(
+                "BEGIN; UPDATE job SET taken = true WHERE id = 1; INSERT INTO run VALUES (1, 1); COMMIT");
+        a.run("INSERT INTO run VALUES (2, 1)");
+        assertThat(a.query("COMMIT")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
+    void soIsADuplicateOfAKeyThatWasInsertedFirst() {
+        a.run("INSERT INTO job VALUES (41)");
+        cluster.machine(3).kill();
+        b.run("INSERT INTO job VALUES (41)");
+        assertThat(a.query("COMMIT")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
+    void aViolationStandsIfNobodyUsedTheLostLock() {
+        cluster.machine(3).kill();
+        b.run("INSERT INTO job VALUES (41)");
+        assertThat(a.query("INSERT INTO job VALUES (41)")).isEqualTo("ERROR 23505");
+    }
+
+    @Test
     void aLostLockThatNobodyUsedIsHarmless() {
         cluster.machine(3).kill();
         b.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM job");
