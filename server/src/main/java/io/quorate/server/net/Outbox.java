@@ -125,13 +125,27 @@ final class Outbox {
         try {
             plain.writeNow(buffer);
         } catch (IOException broken) {
-            channel.pipeline().fireExceptionCaught(broken);
+            report(broken);
         }
         bytes.addAndGet(-buffer.position());
         if (buffer.hasRemaining()) {
             byte[] rest = new byte[buffer.remaining()];
             buffer.get(rest);
             frames.addFirst(new Encoded(ByteSlice.EMPTY, ByteSlice.wrap(rest)));
+        }
+    }
+
+    /// A connection that has closed meanwhile may have no handlers left, and Netty would log the failure as unhandled.
+    private void report(IOException broken) {
+        try {
+            channel.eventLoop()
+                    .execute(() -> {
+                        if (channel.isOpen()) {
+                            channel.pipeline().fireExceptionCaught(broken);
+                        }
+                    });
+        } catch (RejectedExecutionException closed) {
+            frames.clear();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -20,9 +21,12 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// An outbox on a loopback connection whose socket takes little at a time.
 final class OutboxTest {
@@ -70,6 +74,43 @@ final class OutboxTest {
         } finally {
             tested.complete(true);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailedWriteIsReportedUnlessTheConnectionHasClosed(boolean closes) throws Exception {
+        List<Throwable> reported = new CopyOnWriteArrayList<>();
+        channel.config().setAutoRead(false);
+        channel.pipeline()
+                .addLast(
+                        new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void exceptionCaught(
+                                    ChannelHandlerContext context, Throwable cause) {
+                                reported.add(cause);
+                            }
+                        });
+        Promise<Boolean> isBusy = new Promise<>();
+        Promise<Boolean> written = new Promise<>();
+        channel.eventLoop()
+                .execute(() -> {
+                    isBusy.complete(true);
+                    written.await();
+                    if (closes) {
+                        channel.close();
+                    }
+                });
+        try {
+            isBusy.await();
+            peer.setSoLinger(true, 0);
+            peer.close();
+            Thread.ofPlatform().start(() -> Outbox.of(channel).send(message(0, 1))).join();
+        } finally {
+            written.complete(true);
+        }
+        channel.eventLoop().submit(() -> {}).sync();
+
+        assertThat(reported.isEmpty()).as("%s", reported).isEqualTo(closes);
     }
 
     @Test
