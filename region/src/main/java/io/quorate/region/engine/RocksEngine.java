@@ -54,6 +54,10 @@ import org.rocksdb.WriteOptions;
 public final class RocksEngine implements StorageEngine {
     private static final int BLOOM_BITS = 10;
 
+    /// RocksDB's diagnostic log and its manifest grow with every flush, and begin anew at this size. By default the log
+    /// does so only at a restart. RocksDB raises the limit for a manifest that lists many files.
+    private static final long OWN_FILE_BYTES_MAX = 4 << 20;
+
     /// Most keys have no lock, and the memtable is full of removed ones.
     private static final double MEMTABLE_BLOOM_RATIO = 0.005;
 
@@ -185,6 +189,8 @@ public final class RocksEngine implements StorageEngine {
                                     .setMaxOpenFiles(openFilesMax)
                                     // Each shard rounds its part of the limit up.
                                     .setTableCacheNumshardbits(openFilesMax < 1_024 ? 0 : 4)
+                                    .setMaxLogFileSize(OWN_FILE_BYTES_MAX)
+                                    .setMaxManifestFileSize(OWN_FILE_BYTES_MAX)
                                     .setKeepLogFileNum(4));
             // A search costs 6.5 µs with it and 8.7 with an LRUCache, which locks for each block.
             Cache cache = own(owned, new HyperClockCache(memoryBytes, 0, -1, false));

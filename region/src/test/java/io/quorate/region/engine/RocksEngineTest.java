@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class RocksEngineTest {
@@ -39,6 +40,22 @@ class RocksEngineTest {
             for (Family family : Family.values()) {
                 assertThat(engine.get(family, KEY)).isEqualTo(ByteSlice.utf8("flushed"));
             }
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void rocksDbsOwnLogIsRotatedWhileTheEngineRuns() {
+        Path log = directory.resolve("LOG");
+        try (StorageEngine engine = RocksEngine.open(directory, CACHE_BYTES)) {
+            long before = 0;
+            for (long size = 0; size >= before; size = log.toFile().length()) {
+                assertThat(size).isLessThan(5 << 20);
+                before = size;
+                writeToAllFamilies(engine, "value");
+                engine.flush();
+            }
+            assertThat(before).isGreaterThan(1 << 20);
         }
     }
 
