@@ -171,7 +171,8 @@ final class Captures {
         int tried = Scan.NONE;
         while (true) {
             int round = roundStarts.size() + 1;
-            int cut = nextCut(body, at, repeat.min() - round >= end - at ? at : at + 1, end, tried);
+            int earliest = hasAtMost(repeat.min() - round, at, end) ? at : at + 1;
+            int cut = nextCut(body, at, earliest, end, tried);
             if (cut == Scan.NONE) {
                 if (round == 1) {
                     return false;
@@ -197,6 +198,11 @@ final class Captures {
                 tried = Scan.NONE;
             }
         }
+    }
+
+    private boolean hasAtMost(int characters, int start, int end) {
+        return end - start <= 2L * characters
+                && search.text.codePointCount(start, end) <= characters;
     }
 
     /// The best end of a round from `earliest` on, after the one that was `tried`.

@@ -144,7 +144,7 @@ final class Term {
             if (runStart < i) {
                 parts.add(sequence(terms.subList(runStart, i)));
             }
-            parts.add(term);
+            parts.add(i == terms.size() - 1 ? asLastPart(term) : term);
             runStart = i + 1;
             runGreed = Greed.NONE;
         }
@@ -152,6 +152,17 @@ final class Term {
             parts.add(sequence(terms.subList(runStart, terms.size())));
         }
         return sequence(parts);
+    }
+
+    /// PostgreSQL, unlike its manual, ignores the greediness of a final `{1,1}` on a group that has none of its own.
+    private static Term asLastPart(Term term) {
+        return term.shape instanceof Repeat(Term body, int min, int max)
+                        && min == 1
+                        && max == 1
+                        && body.greed == Greed.NONE
+                        && !body.isPlain()
+                ? body
+                : term;
     }
 
     static Term sequence(List<Term> parts) {

@@ -54,7 +54,9 @@ class PatternsTest {
 
     private static boolean isInvalidBracket(Answer answer) {
         return answer instanceof Answer.Failure failure
-                && failure.message().matches(".*(brackets \\[] not balanced|character range)");
+                && failure.message()
+                        .matches(
+                                ".*(brackets \\[] not balanced|character range|collating element)");
     }
 
     private void compare(String call, Answer expected, Answer.Source quorate) {
