@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 final class SoakTest {
     static final int NODES = 3;
 
-    private static final int MINUTES = Integer.getInteger("quorate.minutes", 30);
+    private static final int MINUTES = Integer.getInteger("quorate.minutes", 60);
     private static final long SEED = Long.getLong("quorate.seed", 1);
 
     /// The highest JIT tier of the node that is not killed. 1 suits a machine with less than a core to spare.
