@@ -52,8 +52,9 @@ final class Faults {
         assertThat(caused).as("faults").isGreaterThanOrEqualTo(faults);
     }
 
-    /// Causes a fault, heals it, and waits for progress.
-    void next() throws InterruptedException {
+    /// After a calm, causes a fault, heals it, and waits for progress. Both last for a number of the clients' transactions.
+    void next() {
+        orders.awaitAttempts(random.nextInt(50, 250));
         restartHalted();
         Kind kind = first.isEmpty() ? draw() : first.remove();
         List<Integer> victims =
@@ -64,34 +65,32 @@ final class Faults {
                             IntStream.range(SURVIVOR + 1, SoakTest.NODES).boxed().toList();
                 };
         // Most are about as long as the leases; some outlast the clients' timeouts too.
-        Duration length =
-                Duration.ofMillis(
-                        random.nextInt(8) == 0
-                                ? random.nextInt(20_000, 35_000)
-                                : random.nextInt(500, 10_000));
+        int attempts = random.nextInt(8) == 0 ? random.nextInt(150, 300) : random.nextInt(5, 60);
         String fault =
-                "%s of nodes %s for %d ms"
+                "%s of nodes %s for %d transactions"
                         .formatted(
-                                kind,
-                                victims.stream().map(index -> index + 1).toList(),
-                                length.toMillis());
+                                kind, victims.stream().map(index -> index + 1).toList(), attempts);
+        Runnable last =
+                () ->
+                        journal.check(
+                                "clients during " + fault, () -> orders.awaitAttempts(attempts));
         caused++;
         journal.note("FAULT " + fault);
         journal.count("faults: " + kind, 1);
         switch (kind) {
             case PAUSE -> {
                 victims.forEach(nodes::pause);
-                Thread.sleep(length);
+                last.run();
                 victims.forEach(nodes::resume);
             }
             case PARTITION -> {
                 victims.forEach(nodes::isolate);
-                Thread.sleep(length);
+                last.run();
                 nodes.heal();
             }
             case KILL, KILL_MAJORITY -> {
                 victims.forEach(nodes::kill);
-                Thread.sleep(length);
+                last.run();
                 victims.forEach(nodes::restart);
                 journal.note("RESTARTED");
                 victims.forEach(nodes::awaitReady);

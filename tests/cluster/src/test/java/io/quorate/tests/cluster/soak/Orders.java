@@ -2,6 +2,7 @@ package io.quorate.tests.cluster.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.Sql;
 import io.quorate.tools.tpcc.PlacedOrder;
 import io.quorate.tools.tpcc.Scale;
@@ -50,6 +51,7 @@ final class Orders {
     private final Queue<PlacedOrder> placed = new ConcurrentLinkedQueue<>();
     private final AtomicLong payments = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
+    private final AtomicLong attempts = new AtomicLong();
     private final AtomicLongArray ordersByNode;
 
     /// @param keyColumns how many of its first columns are the primary key
@@ -97,9 +99,26 @@ final class Orders {
         for (int number = 0; number < CLIENTS; number++) {
             Client client = new Client(number, random.split());
             String name = "client %d on node %d".formatted(number, client.node + 1);
-            clients.add(new Activity(name, PERIOD, journal, client::step));
+            clients.add(
+                    new Activity(
+                            name,
+                            PERIOD,
+                            journal,
+                            () -> {
+                                attempts.incrementAndGet();
+                                client.step();
+                            }));
         }
         return clients;
+    }
+
+    /// Waits until the clients have begun so many more transactions, or tried to.
+    void awaitAttempts(int count) {
+        long first = attempts.get();
+        for (int made = 0; made < count; made++) {
+            long wanted = first + made;
+            Await.until("a client begins a transaction", () -> attempts.get() > wanted);
+        }
     }
 
     long placedThrough(int node) {

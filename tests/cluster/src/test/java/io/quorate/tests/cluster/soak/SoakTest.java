@@ -121,19 +121,13 @@ final class SoakTest {
         journal.check("levels", () -> samples.checkLevels(MINUTES, RESIDENT_BYTES_MAX));
     }
 
-    /// Each minute has up to two faults, and ends with a sample of the healed cluster.
-    private void disturb(Faults faults, Samples samples, Feed feed, Journal journal)
-            throws InterruptedException {
+    /// Each minute has about two faults, and ends with a sample of the healed cluster.
+    private static void disturb(Faults faults, Samples samples, Feed feed, Journal journal) {
         long start = System.nanoTime();
         for (int passed = 0; passed < MINUTES; passed++) {
-            Duration begin = Duration.ofMinutes(passed);
-            for (int second : List.of(random.nextInt(5, 15), random.nextInt(30, 40))) {
-                if (since(start).compareTo(begin.plusSeconds(second + 10)) < 0) {
-                    Thread.sleep(begin.plusSeconds(second).minus(since(start)));
-                    journal.check("a fault", faults::next);
-                }
+            while (since(start).toMinutes() <= passed) {
+                journal.check("a fault", faults::next);
             }
-            Thread.sleep(begin.plusMinutes(1).minus(since(start)));
             int minute = passed + 1;
             for (int index = 0; index < NODES; index++) {
                 int node = index;
