@@ -15,9 +15,6 @@ final class SchemaChangeCostTest {
     private static final int FEW = 50;
     private static final int MANY = Boolean.getBoolean("quorate.full") ? 5_000 : 250;
 
-    /// Stays within a node's limit on locks.
-    private static final int TABLES_PER_TRANSACTION = 1_000;
-
     /// The cheapest round counts; the first also loads classes and fills caches.
     private static final int ROUNDS = 2;
 
@@ -89,9 +86,6 @@ final class SchemaChangeCostTest {
             run(session, TABLE.formatted("t" + i, "t" + Math.max(from, i - 1)));
             run(session, "COMMENT ON INDEX t%d_pkey IS 'key'".formatted(i));
             run(session, "CREATE VIEW v%d AS SELECT id FROM t%d".formatted(i, i));
-            if (i % TABLES_PER_TRANSACTION == 0) {
-                run(session, "COMMIT; BEGIN");
-            }
         }
         run(session, "COMMIT");
     }
