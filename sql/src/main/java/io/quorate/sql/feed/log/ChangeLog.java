@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -118,8 +119,10 @@ public final class ChangeLog {
     }
 
     /// Reads the transactions whose commit positions are at or after `from`.
-    public LogReader reader(long database, long from) {
-        return new LogReader(transactions, database, from);
+    ///
+    /// @param restart asked if garbage collection has passed the reader: the position before which nothing is needed
+    public LogReader reader(long database, long from, LongSupplier restart) {
+        return new LogReader(transactions, database, from, restart);
     }
 
     /// The keys that no reader at or after the safe point needs, and that nobody writes any more.

@@ -3,6 +3,8 @@ package io.quorate.sql.feed.log;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
@@ -11,6 +13,7 @@ import io.quorate.txn.api.TransactionManager;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a database's log in commit order, in whole milliseconds. For one thread.
@@ -31,6 +34,7 @@ public final class LogReader {
 
     private final TransactionManager transactions;
     private final long database;
+    private final LongSupplier restart;
     private long position;
 
     /// How many milliseconds the next read may cover.
@@ -40,7 +44,8 @@ public final class LogReader {
 
     private record Version(Timestamp commit, Head head) {}
 
-    LogReader(TransactionManager transactions, long database, long from) {
+    LogReader(TransactionManager transactions, long database, long from, LongSupplier restart) {
+        this.restart = restart;
         this.transactions = transactions;
         this.database = database;
         position = from;
@@ -60,6 +65,21 @@ public final class LogReader {
     ///
     /// @param limit [readable][ChangeLog#readable]
     public @Nullable List<LoggedTransaction> next(long limit) {
+        while (true) {
+            try {
+                return nextBatch(limit);
+            } catch (QuorateException error) {
+                // A slot moves over time without changes by itself, and so may overtake its reader.
+                long needed = error.code() == ErrorCode.SNAPSHOT_TOO_OLD ? restart.getAsLong() : 0;
+                if (needed <= position) {
+                    throw error;
+                }
+                position = needed;
+            }
+        }
+    }
+
+    private @Nullable List<LoggedTransaction> nextBatch(long limit) {
         long fromMillis = Lsn.millisOf(position);
         while (fromMillis < Lsn.millisOf(limit)) {
             long millis = Math.min(spanMillis, Lsn.millisOf(limit) - fromMillis);

@@ -109,7 +109,7 @@ public final class SlotKeeper implements Graveyard {
     /// Only changes count against a slot: where nothing is logged it moves on without its consumer.
     private Slot advance(Slot slot) {
         long now = changes.readable();
-        LogReader reader = changes.reader(slot.database(), slot.restart());
+        LogReader reader = changes.reader(slot.database(), slot.restart(), slot::restart);
         long empty = slot.restart();
         for (int batches = 0; batches < BATCHES_MAX; batches++) {
             List<LoggedTransaction> batch = reader.next(now);

@@ -243,7 +243,8 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
                                 + UnsignedText.formatLsn(from)
                                 + " is ahead of the position of this cluster");
             }
-            Decoder decoder = slots.decoder(Math.max(from, slot.restart()), options, workspace);
+            Decoder decoder =
+                    slots.decoder(slot, Math.max(from, slot.restart()), options, workspace);
             return new Reply(
                     "START_REPLICATION",
                     List.of(),

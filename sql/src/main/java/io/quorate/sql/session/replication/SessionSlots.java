@@ -237,7 +237,7 @@ public final class SessionSlots implements AutoCloseable {
         return new Workspace(services.memory(), services.files(), FILTER_BYTES_MAX);
     }
 
-    Decoder decoder(long start, OutputOptions options, Workspace workspace) {
+    Decoder decoder(Slot slot, long start, OutputOptions options, Workspace workspace) {
         RowFilters filters =
                 new RowFilters(
                         services.binder(),
@@ -246,7 +246,11 @@ public final class SessionSlots implements AutoCloseable {
                         ExecutionContext.ofPart(
                                 services.transactions().readAt(Lsn.snapshotOf(start)), workspace));
         return new Decoder(
-                services.changeLog().reader(database(), start),
+                services.changeLog()
+                        .reader(
+                                database(),
+                                start,
+                                () -> services.slots().update(slot, Slot::requireValid).restart()),
                 new WantedPublications(publications(options), pastReplication()),
                 filters,
                 options.isBinary() ? null : session.format().withNames(ObjectNames.NONE));

@@ -99,6 +99,7 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
             long rowsMax = arguments[2] instanceof Long count && count > 0 ? count : Long.MAX_VALUE;
             Decoder decoder =
                     slots.decoder(
+                            slot,
                             slots.startOf(slot),
                             OutputOptions.of(options(arguments[3])),
                             workspace);

@@ -11,6 +11,8 @@ import io.quorate.region.SplitConfig;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
+import io.quorate.sql.internal.replication.ChangeStream;
+import io.quorate.sql.internal.replication.ReplicationSession;
 import io.quorate.txn.api.Transaction;
 import java.time.Duration;
 import java.util.List;
@@ -250,6 +252,44 @@ class ReplicationSlotsTest {
                         assertThat(hasKeys("rh")).as("heads are collected").isFalse();
                     }
                 });
+    }
+
+    @Test
+    void aStreamThatItsSlotHasOvertakenGoesOn() {
+        world.run(
+                world.env(),
+                () -> {
+                    run("CREATE TABLE t (v int)", "CREATE PUBLICATION p FOR TABLE t", CREATE);
+                    String kinds =
+                            gateways.call(
+                                    random,
+                                    (node, _) -> {
+                                        try (ReplicationSession session =
+                                                gateways.replicate(node)) {
+                                            return session.attend(() -> streamAfterAPause(session));
+                                        }
+                                    });
+                    assertThat(kinds).isEqualTo("BRIC");
+                });
+    }
+
+    private String streamAfterAPause(ReplicationSession session) {
+        String command =
+                "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')";
+        try (ChangeStream stream = session.runCommand(command).stream()) {
+            sleep(10);
+            run("INSERT INTO t VALUES (1)");
+            StringBuilder kinds = new StringBuilder();
+            while (kinds.indexOf("C") < 0) {
+                ByteSlice data = stream.next();
+                if (data == null) {
+                    world.env().tasks().sleepNanos(stream.pauseNanos());
+                } else if (data.get(0) == 'w') {
+                    kinds.append((char) data.get(25));
+                }
+            }
+            return kinds.toString();
+        }
     }
 
     private boolean hasKeys(String prefix) {
