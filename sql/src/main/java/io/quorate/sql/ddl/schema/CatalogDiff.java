@@ -108,7 +108,14 @@ final class CatalogDiff {
         for (Change<Long, SchemaObjects> changed : after.scopes().changesSince(before.scopes())) {
             scope = changed.key();
             parsed.clear();
-            if (scope == Catalog.SHARED || after.database(scope) != null) {
+            if (scope == Catalog.SHARED) {
+                compareScope();
+            } else if (after.database(scope) != null) {
+                // The shared scope comes first.
+                if (footprint.escalated().isEmpty()) {
+                    footprint.escalated().addAll(footprint.exclusive());
+                }
+                footprint.escalated().add(Footprint.object(scope));
                 compareScope();
             }
         }

@@ -12,9 +12,24 @@ import java.util.TreeSet;
 ///     removes or alters under their dependents
 /// @param shared the objects that it begins to depend on
 /// @param tables the oids of the tables among `shared`
-record Footprint(SortedSet<String> exclusive, SortedSet<String> shared, SortedSet<Long> tables) {
+/// @param escalated the databases whose objects it changes, and what `exclusive` has outside them; empty if there is no such
+///     database. Every change in a database shares that database, so locking these excludes what `exclusive` would
+record Footprint(
+        SortedSet<String> exclusive,
+        SortedSet<String> shared,
+        SortedSet<Long> tables,
+        SortedSet<String> escalated) {
+    /// A node has 100,000 locks for all its sessions.
+    private static final int EXCLUSIVE_LOCKS_MAX = 10_000;
+
     Footprint() {
-        this(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+        this(new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+    }
+
+    SortedSet<String> exclusiveLocks() {
+        return exclusive.size() > EXCLUSIVE_LOCKS_MAX && !escalated.isEmpty()
+                ? escalated
+                : exclusive;
     }
 
     /// The resource that stands for a descriptor.

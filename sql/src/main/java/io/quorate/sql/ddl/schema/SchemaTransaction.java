@@ -257,7 +257,7 @@ public final class SchemaTransaction {
         lock(
                 footprint.tables().stream().filter(oid -> !overlay.hasTable(oid)).toList(),
                 TableLockMode.ACCESS_SHARE);
-        lockObjects(footprint.exclusive(), TableLockMode.EXCLUSIVE);
+        lockObjects(footprint.exclusiveLocks(), TableLockMode.EXCLUSIVE);
         lockObjects(footprint.shared(), TableLockMode.SHARE);
         restartIfOvertaken(footprint, manager.reload());
         footprints.add(footprint);
