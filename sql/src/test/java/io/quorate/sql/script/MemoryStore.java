@@ -93,6 +93,9 @@ final class MemoryStore implements TransactionManager {
         private TreeMap<ByteSlice, Optional<ByteSlice>> writes = new TreeMap<>();
         private TreeMap<ByteSlice, Optional<ByteSlice>> atStatement = new TreeMap<>();
 
+        /// What the statements inside the running one have written.
+        private Map<ByteSlice, Optional<ByteSlice>> nested = new TreeMap<>();
+
         /// What reads see in place of `writes`, if anything.
         private @Nullable TreeMap<ByteSlice, Optional<ByteSlice>> earlier;
 
@@ -119,6 +122,7 @@ final class MemoryStore implements TransactionManager {
         @Override
         public void beginStatement() {
             atStatement = new TreeMap<>(writes);
+            nested = new TreeMap<>();
         }
 
         @Override
@@ -138,7 +142,19 @@ final class MemoryStore implements TransactionManager {
             TreeMap<ByteSlice, Optional<ByteSlice>> outer = atStatement;
             TreeMap<ByteSlice, Optional<ByteSlice>> outerEarlier = earlier;
             earlier = nesting == Nesting.SAME_VIEW ? atStatement : null;
+            Map<ByteSlice, Optional<ByteSlice>> outerNested = nested;
+            Map<ByteSlice, Optional<ByteSlice>> before =
+                    nesting == Nesting.SAME_VIEW ? null : new TreeMap<>(writes);
+            nested = new TreeMap<>();
             return () -> {
+                nested = outerNested;
+                if (before != null) {
+                    writes.forEach((key, value) -> {
+                        if (!value.equals(before.get(key))) {
+                            outerNested.put(key, value);
+                        }
+                    });
+                }
                 atStatement = outer;
                 earlier = outerEarlier;
             };
@@ -176,7 +192,7 @@ final class MemoryStore implements TransactionManager {
 
         @Override
         public boolean isWrittenByNested(ByteSlice key) {
-            return false;
+            return nested.containsKey(key) && nested.get(key).equals(writes.get(key));
         }
 
         @Override

@@ -13,6 +13,7 @@ import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.NestingTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -110,7 +111,7 @@ public final class LockRowsOperator implements Operator {
         return batch;
     }
 
-    /// Returns the rows that are not to be left out.
+    /// Returns the rows that are not to be left out. As in PostgreSQL, one that a function of the statement has changed is.
     private List<@Nullable Object[]> lock(List<@Nullable Object[]> batch, LockTarget target) {
         Transaction transaction = frame.context().transaction();
         List<@Nullable Object[]> candidates = new ArrayList<>(batch.size());
@@ -118,7 +119,8 @@ public final class LockRowsOperator implements Operator {
         for (@Nullable Object[] row : batch) {
             if (!(row[target.keySlot()] instanceof ByteSlice key)) {
                 candidates.add(row);
-            } else if (!isPlain || !transaction.mayLeaveOut(key, target.mode())) {
+            } else if (!NestingTransaction.isWrittenByNested(transaction, key)
+                    && (!isPlain || !transaction.mayLeaveOut(key, target.mode()))) {
                 candidates.add(row);
                 keys.add(key);
             }
