@@ -232,7 +232,7 @@ final class PatternReader {
 
     private String inBracketUntil(String end) {
         String text = readUntil(end);
-        if (text == null) {
+        if (text == null || peek() == END) {
             throw unbalancedBrackets();
         }
         return text;

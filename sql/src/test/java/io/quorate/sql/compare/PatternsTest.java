@@ -54,9 +54,7 @@ class PatternsTest {
 
     private static boolean isInvalidBracket(Answer answer) {
         return answer instanceof Answer.Failure failure
-                && failure.message()
-                        .matches(
-                                ".*(brackets \\[] not balanced|character range|collating element)");
+                && failure.message().matches(".*(brackets \\[] not balanced|character range)");
     }
 
     private void compare(String call, Answer expected, Answer.Source quorate) {

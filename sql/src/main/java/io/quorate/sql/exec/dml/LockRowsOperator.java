@@ -111,7 +111,7 @@ public final class LockRowsOperator implements Operator {
         return batch;
     }
 
-    /// Returns the rows that are not to be left out. As in PostgreSQL, one that a function of the statement has changed is.
+    /// Returns the rows to keep. As in PostgreSQL, a row that a function of the statement has changed is left out.
     private List<@Nullable Object[]> lock(List<@Nullable Object[]> batch, LockTarget target) {
         Transaction transaction = frame.context().transaction();
         List<@Nullable Object[]> candidates = new ArrayList<>(batch.size());
