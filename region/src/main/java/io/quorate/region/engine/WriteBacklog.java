@@ -20,9 +20,14 @@ record WriteBacklog(long memoryBytes, long diskBytes) {
     private static final long PENDING_BYTES_FROM = 32L << 30;
     private static final long PENDING_BYTES_FULL = 128L << 30;
 
+    /// Immutable memtables of any size. Flushes for splits and snapshots overlap without there being a backlog.
+    private static final int FLUSHING_FROM = 2;
+
+    private static final int FLUSHING_FULL = 4;
+
     ColumnFamilyOptions limit(ColumnFamilyOptions options) {
         return options.setWriteBufferSize(memtableBytes())
-                .setMaxWriteBufferNumber(6)
+                .setMaxWriteBufferNumber(FLUSHING_FULL + 2)
                 // Each compaction of level 0 rewrites the base level, so that is kept about as
                 // small.
                 .setMaxBytesForLevelBase(2 * fileBytes())
@@ -39,14 +44,13 @@ record WriteBacklog(long memoryBytes, long diskBytes) {
         for (ColumnFamilyHandle family : families) {
             // One memtable being flushed while the next one fills is normal.
             double memtables =
-                    db.getLongProperty(family, "rocksdb.num-immutable-mem-table")
-                            + (double)
-                                            db.getLongProperty(
-                                                    family, "rocksdb.cur-size-active-mem-table")
-                                    / memtableBytes();
+                    (double) db.getLongProperty(family, "rocksdb.cur-size-all-mem-tables")
+                            / memtableBytes();
+            long flushing = db.getLongProperty(family, "rocksdb.num-immutable-mem-table");
             long files = Long.parseLong(db.getProperty(family, "rocksdb.num-files-at-level0"));
             long pending = db.getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes");
             worst = Math.max(worst, share(memtables, 1.5, 2));
+            worst = Math.max(worst, share((double) flushing, FLUSHING_FROM, FLUSHING_FULL));
             worst = Math.max(worst, share((double) files, LEVEL0_FILES_FROM, LEVEL0_FILES_FULL));
             worst =
                     Math.max(

@@ -19,6 +19,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
@@ -82,21 +84,26 @@ class EngineFailureTest {
         assertThat(parent.resolve("kv.corrupt-2")).doesNotExist();
     }
 
-    @Test
-    void aWriteStallIsReportedWhileItLasts() throws RocksDBException {
-        try (RocksEngine engine = open();
+    /// Splits, merges and snapshots flush memtables that hold next to nothing.
+    @ParameterizedTest
+    @CsvSource({"2, 100, OK", "4, 100, STALLED", "1, 9000000, OK", "2, 9000000, STALLED"})
+    void aWriteStallIsReportedWhileItLasts(int memtables, int bytes, Health expected)
+            throws RocksDBException {
+        try (RocksEngine engine = RocksEngine.open(directory, 64 << 20);
                 FlushOptions later =
                         new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
             engine.db().pauseBackgroundWork();
-            for (int memtable = 0; memtable < 2; memtable++) {
-                write(engine);
+            for (int memtable = 0; memtable < memtables; memtable++) {
+                EngineBatch batch = new EngineBatch();
+                batch.put(Family.WRITE, KEY, ByteSlice.wrap(new byte[bytes]));
+                engine.write(batch);
                 engine.db().flush(later, engine.handle(Family.WRITE));
             }
             Health paused = engine.health();
             long blocked = engine.db().getLongProperty("rocksdb.is-write-stopped");
             engine.db().continueBackgroundWork();
             engine.flush();
-            assertThat(paused).isEqualTo(Health.STALLED);
+            assertThat(paused).isEqualTo(expected);
             assertThat(blocked).as("what is in the log can still be applied").isZero();
             assertThat(engine.health()).isEqualTo(Health.OK);
         }
