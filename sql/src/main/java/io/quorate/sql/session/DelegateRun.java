@@ -222,6 +222,7 @@ final class DelegateRun {
                         schema -> parts.statements().planner().planOf(handle, values, schema),
                         values,
                         meter);
+        long customRunsBefore = handle.choice().customRuns();
         PhysicalPlan plan = statement.planFor(parts.session().schema()).physical();
         List<SqlType> columns = RowBytes.typesOf(plan);
         if (!RowBytes.oidsOf(columns).equals(call.columnTypes())) {
@@ -267,6 +268,7 @@ final class DelegateRun {
                 rows.bytes(),
                 checks,
                 changes,
+                handle.choice().customRuns() > customRunsBefore,
                 explain == null
                         ? null
                         : PlanReport.of(

@@ -86,6 +86,7 @@ record Candidate(
 
     ForwardedResult resultOf(ForwardReply.Result result, NodeId node) {
         plan.forwardability().noteSuccess();
+        handle.choice().countForwarded(result.hadCustomPlan());
         return new ForwardedResult(
                 plan,
                 node,

@@ -47,6 +47,7 @@ public record ForwardReply(
             ByteSlice rows,
             ByteSlice checks,
             ByteSlice changes,
+            boolean hadCustomPlan,
             @Nullable PlanReport report) {}
 
     /// Why there are no further results. Numbered by position on the wire.

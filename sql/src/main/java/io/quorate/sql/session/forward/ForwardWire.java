@@ -162,6 +162,7 @@ public final class ForwardWire {
             out.putBytes(result.rows());
             out.putBytes(result.checks());
             out.putBytes(result.changes());
+            out.putBoolean(result.hadCustomPlan());
             PlanReport report = result.report();
             out.putBoolean(report != null);
             if (report != null) {
@@ -192,6 +193,7 @@ public final class ForwardWire {
                     in.getBytes(),
                     in.getBytes(),
                     in.getBytes(),
+                    in.getBoolean(),
                     in.getBoolean()
                             ? new PlanReport(
                                     getList(in, in::getString), in.getVarLong(), in.getBoolean())

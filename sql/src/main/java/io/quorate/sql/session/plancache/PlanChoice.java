@@ -26,6 +26,9 @@ public final class PlanChoice {
     private long customRuns;
     private double customCost;
 
+    /// Custom plans that other nodes made. Their costs are not known here, so they do not affect the choice.
+    private long forwardedCustomRuns;
+
     /// What is known of the generic plan that was chosen from last.
     private @Nullable Judgement judgement;
 
@@ -74,6 +77,15 @@ public final class PlanChoice {
                 && !ShortScan.serves(generic.physical(), values);
     }
 
+    /// Counts a run for which another node chose the plan.
+    public void countForwarded(boolean hadCustomPlan) {
+        if (hadCustomPlan) {
+            forwardedCustomRuns++;
+        } else {
+            genericRuns++;
+        }
+    }
+
     /// How many runs had the generic plan.
     public long genericRuns() {
         return genericRuns;
@@ -81,6 +93,6 @@ public final class PlanChoice {
 
     /// How many had one of their own.
     public long customRuns() {
-        return customRuns;
+        return customRuns + forwardedCustomRuns;
     }
 }

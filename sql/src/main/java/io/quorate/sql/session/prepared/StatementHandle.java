@@ -207,7 +207,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         bound = statement;
     }
 
-    PlanChoice choice() {
+    public PlanChoice choice() {
         return choice;
     }
 

@@ -482,6 +482,32 @@ class ForwardingTest {
                 });
     }
 
+    @Test
+    void preparedStatementsCountTheirForwardedRuns() throws Exception {
+        List<String> counts =
+                same(
+                        Map.of(),
+                        3,
+                        connection -> {
+                            Rows.execute(
+                                    connection,
+                                    "PREPARE counted AS SELECT count(*) FROM items WHERE id > $1",
+                                    "SET plan_cache_mode = force_custom_plan",
+                                    "EXECUTE counted(1)",
+                                    "EXECUTE counted(2)",
+                                    "SET plan_cache_mode = force_generic_plan",
+                                    "EXECUTE counted(3)");
+                            List<String> seen =
+                                    Rows.query(
+                                            connection,
+                                            "SELECT custom_plans || ' and ' || generic_plans"
+                                                    + " FROM pg_prepared_statements WHERE name = 'counted'");
+                            Rows.execute(connection, "DEALLOCATE counted");
+                            return seen;
+                        });
+        assertThat(counts).containsExactly("2 and 1");
+    }
+
     private static List<String> rolledBack(Connection connection, String sql) throws SQLException {
         List<String> rows = Rows.query(connection, sql);
         Rows.execute(connection, "ROLLBACK");
