@@ -33,12 +33,14 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.stored.BoundBodies;
 import io.quorate.sql.stored.BoundSqlWriter;
 import io.quorate.sql.stored.DefinitionVersions;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.stored.ImplicitCasts;
 import io.quorate.sql.stored.Normalizer;
 import io.quorate.sql.stored.PolicyConditions;
 import io.quorate.sql.stored.Resolution;
@@ -286,11 +288,27 @@ public final class DefinitionBinder {
         Expression expression = Parser.parseExpression(stored);
         Resolution resolution = new Resolution();
         if (table != null && !UnboundText.isMarked(stored)) {
-            Binding binding = binding(resolution);
-            new ExpressionBinder(binding, new TableExpressions(binding).scopeOf(table), Place.CHECK)
-                    .bind(expression);
+            resolve(expression, table, resolution);
         }
         return deparser(resolution).expression(expression, table);
+    }
+
+    /// Binds the tree of a stored expression over the table's row.
+    public ImplicitCasts implicitCasts(Expression stored, TableDescriptor table) {
+        Resolution resolution = new Resolution();
+        return new ImplicitCasts(stored, resolve(stored, table, resolution), resolution, table);
+    }
+
+    private Expr resolve(Expression stored, TableDescriptor table, Resolution resolution) {
+        Binding binding = binding(resolution);
+        return new ExpressionBinder(
+                        binding, new TableExpressions(binding).scopeOf(table), Place.CHECK)
+                .bind(stored);
+    }
+
+    /// A type by a name that this binder resolves to it.
+    public TypeName typeName(SqlType type) {
+        return Deparser.typeName(type, context.schema(), context.searchPath());
     }
 
     /// A stored CHECK condition, over the table's row.

@@ -7,82 +7,128 @@ import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Trees;
-import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.ImplicitCasts;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// Fits a table's stored expressions to new column types. An expression that is no longer valid gets the casts
-/// that were implicit under the old types, as in PostgreSQL. If that fails too, its constants are read again as
-/// literals, so that `CHECK (state <> 'closed')` survives a change from text to an enum, which PostgreSQL refuses.
+/// Fits a table's stored expressions to new column types. As in PostgreSQL, an expression keeps the casts that were
+/// implicit under the old types. Where PostgreSQL would then refuse it, it is bound without them, and last with its
+/// constants read again as literals, so that `CHECK (state <> 'closed')` survives a change from text to an enum.
 final class RetypedExpressions {
-    private RetypedExpressions() {}
+    private final TableDescriptor before;
+    private final TableDescriptor after;
+    private final DdlSession session;
+    private final DefinitionBinder binder;
+
+    private RetypedExpressions(TableDescriptor before, TableDescriptor after, DdlSession session) {
+        this.before = before;
+        this.after = after;
+        this.session = session;
+        binder = session.definitions();
+    }
 
     static TableDescriptor fit(TableDescriptor before, TableDescriptor after, DdlSession session) {
-        DefinitionBinder binder = session.definitions();
+        return new RetypedExpressions(before, after, session).fitAll();
+    }
+
+    private TableDescriptor fitAll() {
         List<CheckDescriptor> checks = new ArrayList<>(after.checks());
         checks.replaceAll(check ->
                 check.withExpression(
-                        fit(
-                                check.expressionSql(),
-                                before,
-                                tree -> binder.check(tree, after),
-                                session)));
+                        rebind(check.expressionSql(), tree -> binder.check(tree, after))));
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : after.columns()) {
             String sql = column.defaultSql();
             if (sql != null && column.isHidden()) {
-                sql =
-                        fit(
-                                sql,
-                                before,
-                                tree -> {
-                                    session.typeOfIndexed(tree, false, after);
-                                    return binder.key(tree, false, after);
-                                },
-                                session);
+                sql = rebind(sql, this::bindKey);
             }
             columns.add(column.withDefault(sql));
         }
         return after.change().checks(checks).columns(columns).build();
     }
 
-    private static String fit(
-            String sql,
-            TableDescriptor before,
-            Function<Expression, String> bind,
-            DdlSession session) {
-        Expression stored = Parser.parseExpression(sql);
-        try {
-            return bind.apply(stored);
-        } catch (QuorateException mismatch) {
-            List<Supplier<Expression>> alternatives =
-                    List.of(
-                            () ->
-                                    Parser.parseExpression(
-                                            AstPrinter.expression(
-                                                    session.definitions().deparse(sql, before))),
-                            () -> Trees.rewrite(stored, node -> asLiteral(node, session)));
-            for (Supplier<Expression> alternative : alternatives) {
-                try {
-                    return bind.apply(alternative.get());
-                } catch (QuorateException again) {
-                    mismatch.addSuppressed(again);
-                }
-            }
-            throw mismatch;
-        }
+    private String bindKey(Expression tree) {
+        session.typeOfIndexed(tree, false, after);
+        return binder.key(tree, false, after);
     }
 
-    private static Node asLiteral(Node node, DdlSession session) {
+    private String rebind(String sql, Function<Expression, String> bind) {
+        Expression stored = Parser.parseExpression(sql);
+        List<Supplier<Expression>> forms =
+                List.of(
+                        // Unchanged text lets a wider type keep the table's rows and indexes.
+                        () -> withOldCasts(stored, binder.implicitCasts(stored, after)),
+                        () -> withOldCasts(stored, null),
+                        () -> stored,
+                        () -> Trees.rewrite(stored, this::asLiteral));
+        List<QuorateException> errors = new ArrayList<>();
+        for (Supplier<Expression> form : forms) {
+            try {
+                return bind.apply(form.get());
+            } catch (QuorateException mismatch) {
+                errors.add(mismatch);
+            }
+        }
+        QuorateException first = errors.removeFirst();
+        errors.forEach(first::addSuppressed);
+        throw first;
+    }
+
+    /// @param remaining the casts under the new types; if they do all that the old ones did, none is written out
+    private Expression withOldCasts(Expression stored, @Nullable ImplicitCasts remaining) {
+        ImplicitCasts old = binder.implicitCasts(stored, before);
+        Map<Node, SqlType> casts = new IdentityHashMap<>();
+        Trees.walk(
+                stored,
+                node -> {
+                    SqlType target = old.targetOf(node);
+                    if (target != null && needsCast((Expression) node, target)) {
+                        casts.put(node, target);
+                    }
+                });
+        boolean areImplied =
+                remaining != null
+                        && casts.entrySet().stream()
+                                .allMatch(
+                                        cast -> remaining.isUsedAs(cast.getKey(), cast.getValue()));
+        return areImplied ? stored : (Expression) withCasts(stored, casts);
+    }
+
+    private boolean needsCast(Expression operand, SqlType target) {
+        for (String name : StoredExpressions.columns(operand)) {
+            ColumnDescriptor old = before.column(name);
+            ColumnDescriptor changed = after.column(name);
+            if (old != null && changed != null && !old.type().sameTypeAs(changed.type())) {
+                return !(operand instanceof Expression.ColumnReference
+                        && changed.type().sameTypeAs(target));
+            }
+        }
+        return false;
+    }
+
+    private Node withCasts(Node node, Map<Node, SqlType> casts) {
+        Node rewritten = Trees.mapChildren(node, child -> withCasts(child, casts));
+        SqlType target = casts.get(node);
+        return target == null
+                ? rewritten
+                : new Expression.Cast((Expression) rewritten, binder.typeName(target), 0);
+    }
+
+    private Node asLiteral(Node node) {
         if (!(BoundSql.read(node) instanceof BoundSql.Value value)) {
             return node;
         }

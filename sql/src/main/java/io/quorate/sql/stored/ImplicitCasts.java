@@ -1,0 +1,111 @@
+package io.quorate.sql.stored;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.Condition;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The implicit casts that PostgreSQL would record in a bound expression over a table, by the identity of their operands.
+public final class ImplicitCasts {
+    private final Resolution resolution;
+    private final TableDescriptor table;
+    private final Map<Expr, SqlType> boundCasts = new IdentityHashMap<>();
+    private final Map<Node, SqlType> targets = new IdentityHashMap<>();
+
+    public ImplicitCasts(
+            Expression tree, Expr bound, Resolution resolution, TableDescriptor table) {
+        this.resolution = resolution;
+        this.table = table;
+        collectBound(bound);
+        collect(tree);
+    }
+
+    /// The type that the node is cast to; null if it is used as it is.
+    public @Nullable SqlType targetOf(Node node) {
+        return targets.get(node);
+    }
+
+    /// Whether the node has this type once its cast, if any, is applied.
+    public boolean isUsedAs(Node node, SqlType type) {
+        SqlType target = targets.get(node);
+        if (target != null) {
+            return target.sameTypeAs(type);
+        }
+        Expr value = resolution.values.get(node);
+        return value != null && value.type().sameTypeAs(type);
+    }
+
+    private void collectBound(Expr value) {
+        if (value instanceof Expr.Cast cast && !cast.explicit()) {
+            boundCasts.put(cast.operand(), cast.type());
+        }
+        value.children().forEach(this::collectBound);
+    }
+
+    private Node collect(Node parent) {
+        return Trees.mapChildren(
+                parent,
+                child -> {
+                    SqlType target = castOf(child, parent);
+                    if (target != null && target.kind() != TypeKind.RECORD) {
+                        targets.put(child, target.withTypmod(-1));
+                    }
+                    return collect(child);
+                });
+    }
+
+    private @Nullable SqlType castOf(Node operand, Node parent) {
+        Expr value = resolution.values.get(operand);
+        if (value == null || parent instanceof Expression.Cast) {
+            return null;
+        }
+        SqlType target = boundCasts.get(value);
+        if (target != null && !(isOperator(parent) && sharesOperators(value.type(), target))) {
+            return target;
+        }
+        // Operators and functions take a column of a domain as its base type.
+        ColumnDescriptor column =
+                operand instanceof Expression.ColumnReference reference
+                        ? table.column(reference.last())
+                        : null;
+        return column != null
+                        && column.domain() != 0
+                        && (isOperator(parent) || parent instanceof Expression.Argument)
+                ? column.type()
+                : null;
+    }
+
+    private static boolean isOperator(Node node) {
+        return switch (node) {
+            case Expression.BinaryOperator _,
+                    Condition.Between _,
+                    Condition.InList _,
+                    Condition.IsDistinct _,
+                    Condition.Like _,
+                    Condition.QuantifiedArray _,
+                    Compound.NullIf _ ->
+                    true;
+            default -> false;
+        };
+    }
+
+    /// PostgreSQL has operators between these types, where the binder may widen one operand instead.
+    private static boolean sharesOperators(SqlType from, SqlType to) {
+        return switch (from.kind()) {
+            case INT2, INT4 -> to.kind().isInteger();
+            case FLOAT4 -> to.kind() == TypeKind.FLOAT8;
+            case DATE, TIMESTAMP ->
+                    to.kind() == TypeKind.TIMESTAMP || to.kind() == TypeKind.TIMESTAMPTZ;
+            default -> false;
+        };
+    }
+}
