@@ -16,9 +16,11 @@ import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.read.LockedRows;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -91,6 +93,7 @@ final class RowLocking {
     private List<LockedRow> lock(
             List<ByteSlice> keys, RowLock mode, WaitPolicy wait, boolean inOrder) {
         lifetime.checkWritable();
+        Set<ByteSlice> inserted = takeInserted(keys, mode);
         SortedSet<ByteSlice> fresh = new TreeSet<>();
         SortedSet<ByteSlice> fromSnapshot = new TreeSet<>();
         for (ByteSlice key : keys) {
@@ -110,6 +113,7 @@ final class RowLocking {
                                 null);
         // A stale run goes on with the values of its snapshot.
         fresh.stream().filter(key -> !taken.containsKey(key)).forEach(fromSnapshot::add);
+        fromSnapshot.removeAll(inserted);
         // What a lock protects needs no validation, and KEY SHARE must not conflict with an update
         // there either.
         ValueBudget budget = ValueBudget.ofLocks();
@@ -133,6 +137,34 @@ final class RowLocking {
                             : row);
         }
         return new LockedRows(keys, rows, mode, this::lockedValue);
+    }
+
+    /// An inserted key counts as checked once its lock is held, and a function or trigger may lock it before the inserting
+    /// statement does. Returns the keys that it checked.
+    private Set<ByteSlice> takeInserted(List<ByteSlice> keys, RowLock mode) {
+        if (!isPessimistic() || !mode.covers(RowLock.NO_KEY_UPDATE)) {
+            return Set.of();
+        }
+        SortedSet<ByteSlice> unchecked = new TreeSet<>();
+        for (ByteSlice key : keys) {
+            if (buffer.mustNotExist(key) && !locks.holds(key, RowLock.NO_KEY_UPDATE)) {
+                unchecked.add(key);
+            }
+        }
+        takeAbsent(unchecked, mode);
+        return unchecked;
+    }
+
+    /// Locks keys, given in order, and fails for one that exists.
+    private void takeAbsent(Collection<ByteSlice> keys, RowLock mode) {
+        if (!keys.isEmpty()) {
+            locks.take(
+                    keys,
+                    new HeldLock(mode, snapshots.timestamp()),
+                    WaitPolicy.WAIT,
+                    false,
+                    key -> reads.duplicateOf(key, options.autocommit()));
+        }
     }
 
     private @Nullable ByteSlice lockedValue(ByteSlice key) {
@@ -205,14 +237,7 @@ final class RowLocking {
                     (buffer.mustNotExist(key) ? absent : others).add(key);
                 }
             });
-            if (!absent.isEmpty()) {
-                locks.take(
-                        absent,
-                        new HeldLock(mode, snapshots.timestamp()),
-                        WaitPolicy.WAIT,
-                        false,
-                        key -> reads.duplicateOf(key, options.autocommit()));
-            }
+            takeAbsent(absent, mode);
             if (!others.isEmpty()) {
                 locks.take(
                         others,

@@ -80,6 +80,26 @@ class RowLocksTest {
     }
 
     @Test
+    void aDuplicateThatItsStatementsFunctionLocksIsNoLostLock() {
+        for (String body :
+                List.of(
+                        "UPDATE job SET taken = true WHERE id = $1",
+                        "DELETE FROM job WHERE id = $1",
+                        "SELECT FROM job WHERE id = $1 FOR UPDATE",
+                        "SELECT FROM job WHERE id = $1 FOR SHARE")) {
+            b.run(
+                    "CREATE OR REPLACE FUNCTION touch(int) RETURNS void LANGUAGE sql AS '"
+                            + body
+                            + "'");
+            b.run("BEGIN; INSERT INTO job VALUES (41) RETURNING touch(id)");
+            String duplicate = "INSERT INTO job VALUES (2) RETURNING touch(id)";
+            assertThat(b.query(duplicate)).as(body).isEqualTo("ERROR 23505");
+            b.run("ROLLBACK");
+            assertThat(b.query(duplicate)).as(body).isEqualTo("ERROR 23505");
+        }
+    }
+
+    @Test
     void aLostLockThatNobodyUsedIsHarmless() {
         cluster.machine(3).kill();
         b.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM job");
