@@ -115,12 +115,23 @@ final class CatalogDiff {
                 if (footprint.escalated().isEmpty()) {
                     footprint.escalated().addAll(footprint.exclusive());
                 }
-                footprint.escalated().add(Footprint.object(scope));
+                escalateScope();
                 compareScope();
             }
         }
         footprint.shared().removeAll(footprint.exclusive());
         return footprint;
+    }
+
+    /// Extensions and default privileges depend on schemas, but are stored outside the database's objects.
+    private void escalateScope() {
+        footprint.escalated().add(Footprint.object(scope));
+        for (Change<Long, NamespaceDescriptor> schema :
+                after.objects(scope)
+                        .namespaces()
+                        .changesSince(before.objects(scope).namespaces())) {
+            footprint.escalated().add(Footprint.object(schema.key()));
+        }
     }
 
     private void compareScope() {

@@ -12,8 +12,9 @@ import java.util.TreeSet;
 ///     removes or alters under their dependents
 /// @param shared the objects that it begins to depend on
 /// @param tables the oids of the tables among `shared`
-/// @param escalated the databases whose objects it changes, and what `exclusive` has outside them; empty if there is no such
-///     database. Every change in a database shares that database, so locking these excludes what `exclusive` would
+/// @param escalated fewer locks that exclude what `exclusive` would, since every change of a database's objects shares that
+///     database: the databases whose objects it changes, the schemas that it changes, and what `exclusive` has outside them.
+///     Empty if there is no such database
 record Footprint(
         SortedSet<String> exclusive,
         SortedSet<String> shared,

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.Promise;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +101,35 @@ class DdlWaitsTest {
         assertThat(cluster.promptly(same)).isEqualTo("ERROR 42P07");
         assertThat(cluster.promptly(skipping)).isEmpty();
         assertThat(c.query("SELECT count(id) FROM y")).isEqualTo("0");
+    }
+
+    /// Checks are the cheapest objects that would each need a lock.
+    @Test
+    void aChangeOfThousandsOfObjectsExcludesOtherChangesOfItsDatabase() {
+        a.run("CREATE SCHEMA s; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC");
+        String checks =
+                IntStream.range(0, 500)
+                        .mapToObj(i -> "CONSTRAINT c" + i + " CHECK (v)")
+                        .collect(Collectors.joining(", "));
+        for (int i = 0; i < 20; i++) {
+            a.run("CREATE TABLE s.t" + i + " (v bool, " + checks + ")");
+        }
+        a.run("BEGIN; DROP SCHEMA s CASCADE");
+        assertThat(c.query("SELECT count(*) < 100 FROM pg_locks")).isEqualTo("true");
+        b.run("SET lock_timeout = '200ms'; INSERT INTO t VALUES (2, 2); CREATE ROLE r");
+        assertThat(
+                        List.of(
+                                "CREATE TABLE s.late (id int)",
+                                "CREATE TABLE unrelated (id int)",
+                                "GRANT USAGE ON SCHEMA s TO r",
+                                // These are stored with the database or the role.
+                                "CREATE TEXT SEARCH CONFIGURATION s.words (COPY = simple)",
+                                "CREATE EXTENSION btree_gin SCHEMA s",
+                                "ALTER DEFAULT PRIVILEGES IN SCHEMA s GRANT SELECT ON TABLES TO r"))
+                .allSatisfy(change -> assertThat(b.query(change)).isEqualTo("ERROR 55P03"));
+        var late = c.startBlocked("CREATE TABLE s.late (id int)");
+        a.run("COMMIT");
+        assertThat(cluster.promptly(late)).isEqualTo("ERROR 3F000");
     }
 
     @Test
