@@ -185,21 +185,14 @@ final class ConflictBinder {
         Scope names = targetScope(alias);
         for (IndexElement element : target.elements()) {
             refuseOrder(element);
-            wanted.add(
-                    binding.asNewDefinition(
-                            () -> tableExpressions.ofIndex(element.expression(), false, names)));
+            wanted.add(bindTarget(element.expression(), names));
         }
         Expression where = target.where();
-        List<Expr> given =
-                where == null
-                        ? List.of()
-                        : Exprs.conjuncts(
-                                binding.asNewDefinition(
-                                        () -> tableExpressions.ofIndex(where, false, names)));
+        List<Expr> given = where == null ? List.of() : Exprs.conjuncts(bindTarget(where, names));
         Map<Integer, Expr> hidden = new HashMap<>();
         for (Assignment each : tableExpressions.generatedOf(table)) {
             if (table.columns().get(each.position()).isHidden()) {
-                hidden.put(each.position(), each.value());
+                hidden.put(each.position(), Exprs.rewrite(each.value(), this::foldCast));
             }
         }
         List<IndexDescriptor> found = new ArrayList<>();
@@ -221,6 +214,30 @@ final class ConflictBinder {
                             + " specification");
         }
         return found;
+    }
+
+    private Expr bindTarget(Expression expression, Scope names) {
+        Expr bound =
+                binding.asNewDefinition(
+                        () -> new TableExpressions(binding).ofIndex(expression, false, names));
+        return Exprs.rewrite(bound, this::foldCast);
+    }
+
+    /// The constants of an index keep their type when a column changes its own, and so are cast where the target's are not.
+    private Expr foldCast(Expr expr) {
+        if (expr instanceof Expr.Cast cast
+                && cast.operand() instanceof Expr.Constant constant
+                && Exprs.isImmutable(cast)) {
+            try {
+                return new Expr.Constant(
+                        cast.coercion().apply(constant.value(), binding.context().format()),
+                        cast.type());
+            } catch (QuorateException invalid) {
+                // It may lie in a branch that no row takes.
+                return expr;
+            }
+        }
+        return expr;
     }
 
     /// The table's columns, under its name and under its alias.
