@@ -143,7 +143,7 @@ final class FaultyNetwork {
             } catch (InvariantBroken broken) {
                 throw broken.fatal();
             } catch (RuntimeException failure) {
-                if (ports.get(node) == this) {
+                if (ports.get(node) == this && !Cancellation.isCauseOf(failure)) {
                     log.error("handler failed service={}", service.name(), failure);
                 }
                 return new CallResult.NoAnswer<>(String.valueOf(failure));

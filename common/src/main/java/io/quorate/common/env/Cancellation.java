@@ -95,6 +95,13 @@ public final class Cancellation {
                 Check.present(work().cancellation.reason.peek(), "the work was cancelled"));
     }
 
+    /// Whether the failure is how the calling thread's work ended on being cancelled, and so no fault.
+    public static boolean isCauseOf(Throwable failure) {
+        return isWanted()
+                && failure instanceof QuorateException error
+                && error.code() == ErrorCode.QUERY_CANCELED;
+    }
+
     /// As [#check], cheap enough for each row: it seldom looks at the clock.
     public static void step() {
         Work work = work();

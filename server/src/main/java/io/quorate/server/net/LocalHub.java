@@ -1,6 +1,7 @@
 package io.quorate.server.net;
 
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import java.util.Map;
@@ -66,7 +67,9 @@ public final class LocalHub {
                 // As on the thread that a handler has between processes.
                 throw broken.fatal();
             } catch (RuntimeException failure) {
-                log.error("handler failed service={} node={}", service.name(), to, failure);
+                if (!Cancellation.isCauseOf(failure)) {
+                    log.error("handler failed service={} node={}", service.name(), to, failure);
+                }
                 return new CallResult.NoAnswer<>(String.valueOf(failure));
             }
         }

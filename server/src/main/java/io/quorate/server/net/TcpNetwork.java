@@ -435,7 +435,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
                         ? new Frame.Failed(call.id(), OVERSIZED, true)
                         : new Frame.Reply(call.id(), readsRoundTrips ? waited.count() : 0, reply);
             } catch (RuntimeException | StackOverflowError failure) {
-                log.error("handler failed service={}", call.service(), failure);
+                if (!Cancellation.isCauseOf(failure)) {
+                    log.error("handler failed service={}", call.service(), failure);
+                }
                 return new Frame.Failed(call.id(), "%.1000s".formatted(failure), true);
             }
         }
