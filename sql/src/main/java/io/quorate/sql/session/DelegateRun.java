@@ -29,6 +29,7 @@ import io.quorate.sql.session.forward.ForwardWire;
 import io.quorate.sql.session.forward.ForwardedDuplicate;
 import io.quorate.sql.session.forward.RowBytes;
 import io.quorate.sql.session.forward.TableLeaders;
+import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.Forwarding;
 import io.quorate.sql.session.runner.GatewayOnly;
@@ -80,6 +81,9 @@ final class DelegateRun {
     private final long arrivedNanos;
     private final List<Result> results = new ArrayList<>();
     private final List<Values> used = new ArrayList<>(0);
+
+    /// The statements that have run in this request, whose choice of plans is ahead of the gateway's.
+    private final List<StatementHandle> continued = new ArrayList<>(1);
 
     private LeafTransactions.@Nullable Leaf leaf;
     private LeafTransactions.@Nullable Whole whole;
@@ -222,7 +226,11 @@ final class DelegateRun {
                         schema -> parts.statements().planner().planOf(handle, values, schema),
                         values,
                         meter);
-        long customRunsBefore = handle.choice().customRuns();
+        if (!continued.contains(handle)) {
+            continued.add(handle);
+            handle.choice().continueFrom(call.customRuns());
+        }
+        CustomRuns customRunsBefore = handle.choice().customRuns();
         PhysicalPlan plan = statement.planFor(parts.session().schema()).physical();
         List<SqlType> columns = RowBytes.typesOf(plan);
         if (!RowBytes.oidsOf(columns).equals(call.columnTypes())) {
@@ -268,7 +276,7 @@ final class DelegateRun {
                 rows.bytes(),
                 checks,
                 changes,
-                handle.choice().customRuns() > customRunsBefore,
+                handle.choice().customRuns().since(customRunsBefore),
                 explain == null
                         ? null
                         : PlanReport.of(

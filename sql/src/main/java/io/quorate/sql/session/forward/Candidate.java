@@ -63,7 +63,8 @@ record Candidate(
                         values.bytes(),
                         RowBytes.oidsOf(columns),
                         isQuery ? invocation.rowsMax() : 0,
-                        nested));
+                        nested,
+                        handle.choice().customRuns()));
     }
 
     private static boolean areSupported(List<SqlType> types) {
@@ -86,7 +87,7 @@ record Candidate(
 
     ForwardedResult resultOf(ForwardReply.Result result, NodeId node) {
         plan.forwardability().noteSuccess();
-        handle.choice().countForwarded(result.hadCustomPlan());
+        handle.choice().countForwarded(result.customRuns());
         return new ForwardedResult(
                 plan,
                 node,

@@ -3,6 +3,7 @@ package io.quorate.sql.session.forward;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
+import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -41,13 +42,14 @@ public record ForwardReply(
     /// @param rows as [RowBytes] writes them
     /// @param checks that a leaf has deferred
     /// @param changes that a leaf has made to published tables
+    /// @param customRuns this run, if it had a custom plan
     public record Result(
             long affectedRows,
             int rowCount,
             ByteSlice rows,
             ByteSlice checks,
             ByteSlice changes,
-            boolean hadCustomPlan,
+            CustomRuns customRuns,
             @Nullable PlanReport report) {}
 
     /// Why there are no further results. Numbered by position on the wire.

@@ -3,6 +3,7 @@ package io.quorate.sql.session.forward;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import java.util.List;
@@ -39,11 +40,13 @@ public record ForwardRequest(
     /// @param values as [RowBytes] writes them
     /// @param columnTypes the oids that the gateway expects
     /// @param nested what the gateway expects its routines to use
+    /// @param customRuns of the statement so far, which decide on its next plan
     public record Call(
             String sql,
             List<Integer> parameterTypes,
             ByteSlice values,
             List<Integer> columnTypes,
             int rowsMax,
-            NestedTables nested) {}
+            NestedTables nested,
+            CustomRuns customRuns) {}
 }

@@ -16,6 +16,7 @@ import io.quorate.sql.session.forward.ForwardReply.Result;
 import io.quorate.sql.session.forward.ForwardRequest.Call;
 import io.quorate.sql.session.forward.ForwardRequest.InLeaf;
 import io.quorate.sql.session.forward.ForwardRequest.Whole;
+import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
@@ -89,6 +90,7 @@ public final class ForwardWire {
                         putList(call.columnTypes(), out, out::putInt);
                         out.putVarInt(call.rowsMax());
                         putNested(call.nested(), out);
+                        putCustomRuns(call.customRuns(), out);
                     });
             PlanReport.Format explain = request.explain();
             out.putBoolean(explain != null);
@@ -126,7 +128,8 @@ public final class ForwardWire {
                                             in.getBytes(),
                                             getList(in, in::getInt),
                                             in.getVarInt(),
-                                            getNested(in))),
+                                            getNested(in),
+                                            getCustomRuns(in))),
                     in.getBoolean()
                             ? new PlanReport.Format(
                                     new PlanPrinter.Style(
@@ -162,7 +165,7 @@ public final class ForwardWire {
             out.putBytes(result.rows());
             out.putBytes(result.checks());
             out.putBytes(result.changes());
-            out.putBoolean(result.hadCustomPlan());
+            putCustomRuns(result.customRuns(), out);
             PlanReport report = result.report();
             out.putBoolean(report != null);
             if (report != null) {
@@ -193,7 +196,7 @@ public final class ForwardWire {
                     in.getBytes(),
                     in.getBytes(),
                     in.getBytes(),
-                    in.getBoolean(),
+                    getCustomRuns(in),
                     in.getBoolean()
                             ? new PlanReport(
                                     getList(in, in::getString), in.getVarLong(), in.getBoolean())
@@ -256,6 +259,20 @@ public final class ForwardWire {
                 });
         out.putVarLong(state.lastOid());
         putValues(state.drawn(), out);
+    }
+
+    private static void putCustomRuns(CustomRuns runs, ByteWriter out) {
+        out.putVarLong(runs.count());
+        if (runs.count() > 0) {
+            out.putLong(Double.doubleToLongBits(runs.cost()));
+        }
+    }
+
+    private static CustomRuns getCustomRuns(ByteReader in) {
+        long count = in.getVarLong();
+        return count == 0
+                ? CustomRuns.NONE
+                : new CustomRuns(count, Double.longBitsToDouble(in.getLong()));
     }
 
     private static void putValues(List<Values> all, ByteWriter out) {

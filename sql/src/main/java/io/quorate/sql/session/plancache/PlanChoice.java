@@ -23,14 +23,25 @@ public final class PlanChoice {
     private static final int CUSTOM_FIRST = 5;
 
     private long genericRuns;
-    private long customRuns;
-    private double customCost;
-
-    /// Custom plans that other nodes made. Their costs are not known here, so they do not affect the choice.
-    private long forwardedCustomRuns;
+    private CustomRuns customRuns = CustomRuns.NONE;
 
     /// What is known of the generic plan that was chosen from last.
     private @Nullable Judgement judgement;
+
+    /// The runs that had custom plans.
+    ///
+    /// @param cost of all those plans and their making
+    public record CustomRuns(long count, double cost) {
+        public static final CustomRuns NONE = new CustomRuns(0, 0);
+
+        CustomRuns plus(CustomRuns other) {
+            return new CustomRuns(count + other.count, cost + other.cost);
+        }
+
+        public CustomRuns since(CustomRuns earlier) {
+            return new CustomRuns(count - earlier.count, cost - earlier.cost);
+        }
+    }
 
     /// Does not keep a plan alive that its statement has dropped.
     private record Judgement(
@@ -56,8 +67,8 @@ public final class PlanChoice {
             return generic;
         }
         CompiledPlan plan = custom.get();
-        customRuns++;
-        customCost += plan.physical().planning().cost() + Planner.costOfMaking(plan.physical());
+        double cost = plan.physical().planning().cost() + Planner.costOfMaking(plan.physical());
+        customRuns = customRuns.plus(new CustomRuns(1, cost));
         return plan;
     }
 
@@ -71,18 +82,23 @@ public final class PlanChoice {
             judgement = known;
         }
         return known.dependsOnValues()
-                && (customRuns < CUSTOM_FIRST
-                        || known.cost() >= customCost / customRuns
+                && (customRuns.count() < CUSTOM_FIRST
+                        || known.cost() >= customRuns.cost() / customRuns.count()
                         || ShortScan.searchesTerms(generic.physical()))
                 && !ShortScan.serves(generic.physical(), values);
     }
 
-    /// Counts a run for which another node chose the plan.
-    public void countForwarded(boolean hadCustomPlan) {
-        if (hadCustomPlan) {
-            forwardedCustomRuns++;
-        } else {
+    /// Has a delegate, which serves many sessions, choose as the gateway's statement would.
+    public void continueFrom(CustomRuns atGateway) {
+        customRuns = atGateway;
+    }
+
+    /// Counts one run on a delegate, which added these to its custom runs.
+    public void countForwarded(CustomRuns added) {
+        if (added.count() == 0) {
             genericRuns++;
+        } else {
+            customRuns = customRuns.plus(added);
         }
     }
 
@@ -91,8 +107,7 @@ public final class PlanChoice {
         return genericRuns;
     }
 
-    /// How many had one of their own.
-    public long customRuns() {
-        return customRuns + forwardedCustomRuns;
+    public CustomRuns customRuns() {
+        return customRuns;
     }
 }

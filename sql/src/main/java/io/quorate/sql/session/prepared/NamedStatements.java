@@ -79,7 +79,7 @@ public final class NamedStatements {
                             Arrays.stream(handle.parameterTypes()).asLongStream().boxed().toList(),
                             named.fromSql(),
                             handle.choice().genericRuns(),
-                            handle.choice().customRuns()));
+                            handle.choice().customRuns().count()));
         });
         return listed;
     }
