@@ -167,6 +167,15 @@ final class LargeValuesTest {
     }
 
     @Test
+    void operatorsThatEachAddAColumnAreCounted() throws IOException {
+        expect(
+                "SELECT "
+                        + joined(3_000, i -> "sum(id) OVER (ORDER BY id + " + i + ")", ",")
+                        + " FROM small",
+                "(53200|54000) .*");
+    }
+
+    @Test
     void longChainsAreAnswered() throws IOException {
         expect(
                 "SELECT count(*) FROM (" + joined(2_000, i -> "SELECT " + i, " UNION ALL ") + ") s",
