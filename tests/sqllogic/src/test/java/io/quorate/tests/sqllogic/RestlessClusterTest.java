@@ -44,9 +44,9 @@ final class RestlessClusterTest {
             System.getProperty(
                     "quorate.scripts", FULL ? ".*" : "implied-writes|expression-indexes|merge");
 
-    /// Statements that report on the execution itself.
+    /// Statements that report on the execution itself, or on regions, which the reference lacks.
     private static final Pattern ABOUT_EXECUTION =
-            Pattern.compile("(?i)\\bexplain\\b|quorate_internal");
+            Pattern.compile("(?i)\\bexplain\\b|quorate_internal|pg_relation_size");
 
     @TempDir private Path data = Path.of("");
 

@@ -21,6 +21,8 @@ public interface Database extends AutoCloseable {
     /// Runs ADMIN CHECK TABLE on every table, in a new session with default settings; returns the errors.
     default List<String> inconsistencies() throws IOException {
         try (PostgresConnection connection = connect()) {
+            // The functions of a table's constraints may raise notices.
+            connection.ask("SET client_min_messages = warning");
             Answer.Rows tables =
                     (Answer.Rows)
                             connection.ask(
