@@ -1,11 +1,20 @@
 #!/usr/bin/env bash
 # Times a migration of 500 tables, DDL with 50 and 5,000 tables present, CREATE and DROP DATABASE with 200
-# databases present, and psql's \d with 1,000 tables of 50 columns. It needs a running server, Quorate or
-# PostgreSQL, and removes what it creates. The migration comes first, so on a new server it meets a cold JVM.
-#   bench/catalog.sh -h 127.0.0.1 -p 5433 -U quorate
-#   PARTS=migration bench/catalog.sh ...    # some of: migration growth databases describe
+# databases present, and psql's \d with 1,000 tables of 50 columns. It removes what it creates. The migration comes
+# first, so on a new server it meets a cold JVM.
+#   bench/catalog.sh                                   each part on Quorate, then on PostgreSQL with two standbys
+#   bench/catalog.sh -h 127.0.0.1 -p 5433 -U quorate   on one running server
+#   PARTS=migration bench/catalog.sh ...               some of: migration growth databases describe
 set -euo pipefail
 connection=("$@")
+declare -A ports=()
+if (($# == 0)); then
+  cd "$(dirname "${BASH_SOURCE[0]}")/.."
+  . bench/servers.sh
+  start_postgres
+  start_quorate
+  ports=([Quorate]=$q_port [PostgreSQL]=$pg_port)
+fi
 
 run() { psql -XqAt -v ON_ERROR_STOP=1 "${connection[@]}" -d "$1"; }
 
@@ -85,9 +94,22 @@ describe() {
   echo 'DROP DATABASE catalog_1;' | run postgres
 }
 
+measure() { # part
+  local side
+  if ((${#ports[@]} == 0)); then
+    "$1"
+    return
+  fi
+  for side in Quorate PostgreSQL; do
+    echo "$side:"
+    connection=(-h 127.0.0.1 -p "${ports[$side]}" -U quorate)
+    "$1"
+  done
+}
+
 for part in ${PARTS:-migration growth databases describe}; do
   case $part in
-    migration | growth | databases | describe) "$part" ;;
+    migration | growth | databases | describe) measure "$part" ;;
     *) echo "unknown part: $part" >&2 && exit 2 ;;
   esac
 done

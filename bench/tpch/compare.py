@@ -93,6 +93,8 @@ def main():
         answers = {}
         for _ in range(rounds):
             for side, port in sides.items():
+                if times[side] and answers[side] is None:
+                    continue
                 answers[side], took = run(port, query, timeout)
                 times[side].append(took)
         worst = {}
@@ -101,15 +103,19 @@ def main():
             every[side] += found
             worst[side] = max(found, default=(float("nan"),))[0]
         middle = {side: statistics.median(taken) for side, taken in times.items()}
-        ratios.append(middle["PostgreSQL"] / middle["Quorate"])
+        ratio = middle["PostgreSQL"] / middle["Quorate"]
+        if answers["PostgreSQL"] is not None:  # else the mean would grow with the timeout
+            ratios.append(ratio)
         if None in answers.values():
             verdict = "too late: " + ", ".join(side for side in sides if answers[side] is None)
         else:
             verdict = "equal" if same(*answers.values()) else "DIFFERENT"
-        print(f"| {name} | {middle['Quorate']:,.0f} | {middle['PostgreSQL']:,.0f} | {ratios[-1]:.2f} "
+        print(f"| {name} | {middle['Quorate']:,.0f} | {middle['PostgreSQL']:,.0f} | {ratio:.2f} "
               f"| {worst['Quorate']:,.1f} | {worst['PostgreSQL']:,.1f} | {verdict} |", flush=True)
     print()
-    print(f"Times as fast: geometric mean {statistics.geometric_mean(ratios):.2f}, lowest {min(ratios):.2f}")
+    if ratios:
+        print(f"Times as fast, over the {len(ratios)} queries that PostgreSQL answered: "
+              f"geometric mean {statistics.geometric_mean(ratios):.2f}, lowest {min(ratios):.2f}")
     for side, found in every.items():
         found.sort(key=lambda each: -each[0])
         sizes = sorted(each[0] for each in found)
