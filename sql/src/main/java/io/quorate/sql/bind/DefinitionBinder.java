@@ -296,8 +296,7 @@ public final class DefinitionBinder {
     /// Binds the tree of a stored expression over the table's row.
     public ImplicitCasts implicitCasts(Expression stored, TableDescriptor table) {
         Resolution resolution = new Resolution();
-        return new ImplicitCasts(
-                stored, resolve(stored, table, resolution), resolution, table, context.schema());
+        return new ImplicitCasts(stored, resolve(stored, table, resolution), resolution, table);
     }
 
     private Expr resolve(Expression stored, TableDescriptor table, Resolution resolution) {

@@ -2,10 +2,6 @@ package io.quorate.sql.stored;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.DeclaredDomains;
-import io.quorate.sql.catalog.RoutineDescriptor;
-import io.quorate.sql.catalog.RoutineTypes;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
@@ -22,17 +18,11 @@ import org.jspecify.annotations.Nullable;
 public final class ImplicitCasts {
     private final Resolution resolution;
     private final TableDescriptor table;
-    private final Schema schema;
     private final Map<Expr, SqlType> boundCasts = new IdentityHashMap<>();
     private final Map<Node, SqlType> targets = new IdentityHashMap<>();
 
     public ImplicitCasts(
-            Expression tree,
-            Expr bound,
-            Resolution resolution,
-            TableDescriptor table,
-            Schema schema) {
-        this.schema = schema;
+            Expression tree, Expr bound, Resolution resolution, TableDescriptor table) {
         this.resolution = resolution;
         this.table = table;
         collectBound(bound);
@@ -61,29 +51,7 @@ public final class ImplicitCasts {
         value.children().forEach(this::collectBound);
     }
 
-    /// An argument of the base type is cast to a parameter's domain. The domain's checks can remain implicit.
-    private void collectDomainArguments(Expression.FunctionCall call, RoutineDescriptor routine) {
-        for (Expression.Argument argument : call.arguments()) {
-            Expr value = resolution.values.get(argument.value());
-            if (value != null
-                    && routine.parameters().stream()
-                            .anyMatch(
-                                    parameter -> isDomainOver(parameter.typeOid(), value.type()))) {
-                boundCasts.putIfAbsent(value, value.type());
-            }
-        }
-    }
-
-    private boolean isDomainOver(long oid, SqlType base) {
-        return DeclaredDomains.oidOf(oid, schema) != 0
-                && RoutineTypes.of(oid, schema).sameTypeAs(base);
-    }
-
     private Node collect(Node parent) {
-        RoutineDescriptor routine = resolution.routines.get(parent);
-        if (routine != null) {
-            collectDomainArguments((Expression.FunctionCall) parent, routine);
-        }
         return Trees.mapChildren(
                 parent,
                 child -> {
@@ -103,6 +71,11 @@ public final class ImplicitCasts {
         SqlType target = boundCasts.get(value);
         if (target != null && !(isOperator(parent) && sharesOperators(value.type(), target))) {
             return target;
+        }
+        // An argument of the base type is cast to its parameter's domain, whose checks can remain
+        // implicit.
+        if (resolution.domainArguments.contains(operand)) {
+            return value.type();
         }
         // Operators and functions take a column of a domain as its base type.
         ColumnDescriptor column =

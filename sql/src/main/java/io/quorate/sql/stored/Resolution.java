@@ -38,6 +38,7 @@ public final class Resolution {
     final Map<Node, RangeEntry> entries = new IdentityHashMap<>();
     final Map<Node, Relation> relations = new IdentityHashMap<>();
     final Map<Node, RoutineDescriptor> routines = new IdentityHashMap<>();
+    final Set<Node> domainArguments = Collections.newSetFromMap(new IdentityHashMap<>());
     final Map<Node, List<Name>> joinColumns = new IdentityHashMap<>();
     final Map<Node, Integer> firstColumns = new IdentityHashMap<>();
     final Map<Node, Compound.Row> expandedRows = new IdentityHashMap<>();
@@ -111,8 +112,15 @@ public final class Resolution {
         relations.put(reference, relation);
     }
 
-    public void routine(Expression.FunctionCall call, RoutineDescriptor routine) {
+    /// @param domains for each argument, the domain that the routine takes, or 0
+    public void routine(
+            Expression.FunctionCall call, RoutineDescriptor routine, List<Long> domains) {
         routines.put(call, routine);
+        for (int i = 0; i < call.arguments().size(); i++) {
+            if (domains.get(i) != 0) {
+                domainArguments.add(call.arguments().get(i).value());
+            }
+        }
     }
 
     /// The columns that a NATURAL join compares.

@@ -117,7 +117,8 @@ public final class RoutineCalls {
         RoutineDescriptor routine =
                 Check.present(schema.routine(match.overload().oid()), "it is a candidate");
         requireKind(routine, written);
-        binding.record(found -> found.routine(call, routine));
+        List<Long> domains = DomainArguments.of(match, written(routine), written, schema).domains();
+        binding.record(found -> found.routine(call, routine, domains));
         if (!place.isDefinition() || place == Place.DEFAULT) {
             // Plans bind the other definitions of their tables whether or not they evaluate them.
             // The call checks then.
@@ -125,7 +126,9 @@ public final class RoutineCalls {
         }
         return Errors.at(
                 call.position(),
-                () -> binding.completingCall(() -> found(routine, match, written, arguments)));
+                () ->
+                        binding.completingCall(
+                                () -> found(routine, match, domains, written, arguments)));
     }
 
     private Overloads.@Nullable Match choose(
@@ -134,10 +137,7 @@ public final class RoutineCalls {
             WrittenArguments written,
             List<Expr> arguments) {
         List<String> path = binding.context().searchPath();
-        List<Overload> overloads =
-                withoutOtherDomains(candidates).stream()
-                        .map(routine -> overload(routine, path))
-                        .toList();
+        List<Overload> overloads = withoutOtherDomains(candidates, written, path);
         List<SqlType> types = new ArrayList<>();
         for (int i = 0; i < written.types().size(); i++) {
             types.add(typeTaken(written, i, overloads));
@@ -200,26 +200,23 @@ public final class RoutineCalls {
 
     /// Values have the base types of their domains. Of overloads that differ only in domains, those stay that agree best
     /// with what the arguments were declared as.
-    private List<RoutineDescriptor> withoutOtherDomains(List<RoutineDescriptor> candidates) {
-        return candidates.stream()
-                .filter(routine ->
-                        candidates.stream()
-                                .noneMatch(other ->
-                                        other.schema().equals(routine.schema())
-                                                && domainMatches(other) > domainMatches(routine)
-                                                && typesOf(other).equals(typesOf(routine))))
-                .toList();
-    }
-
-    private int domainMatches(RoutineDescriptor routine) {
-        List<Parameter> parameters = written(routine);
-        int matches = 0;
-        for (int i = 0; i < parameters.size() && i < call.arguments().size(); i++) {
-            long declared = binding.declaredType(call.arguments().get(i).value()).domain();
-            long wanted = parameters.get(i).typeOid();
-            matches += DeclaredDomains.oidOf(wanted, schema) == 0 ? 1 : wanted == declared ? 2 : 0;
+    private List<Overload> withoutOtherDomains(
+            List<RoutineDescriptor> candidates, WrittenArguments written, List<String> path) {
+        List<DomainArguments> callable = new ArrayList<>();
+        for (RoutineDescriptor routine : candidates) {
+            Overloads.Match match = Overloads.match(overload(routine, path), written);
+            if (match != null) {
+                callable.add(DomainArguments.of(match, written(routine), written, schema));
+            }
         }
-        return matches;
+        List<Long> given =
+                call.arguments().stream()
+                        .map(each -> binding.declaredType(each.value()).domain())
+                        .toList();
+        return callable.stream()
+                .filter(each -> callable.stream().noneMatch(other -> other.hides(each, given)))
+                .map(each -> each.match().overload())
+                .toList();
     }
 
     /// The parameters for which a call has arguments: in CALL, the outputs too.
@@ -277,6 +274,7 @@ public final class RoutineCalls {
     private Found found(
             RoutineDescriptor routine,
             Overloads.Match match,
+            List<Long> domains,
             WrittenArguments written,
             List<Expr> given) {
         List<Parameter> parameters = written(routine);
@@ -329,7 +327,7 @@ public final class RoutineCalls {
                 new Signature(
                         List.copyOf(types),
                         RoutineTypes.result(routine, schema, actual).withTypmod(-1),
-                        collationOf(parameters, match, written));
+                        collationOf(domains));
         long domain = DeclaredDomains.oidOf(routine.typeOid(), schema);
         if (domain != 0) {
             boolean derives = types.stream().anyMatch(Collation::appliesTo);
@@ -386,15 +384,10 @@ public final class RoutineCalls {
     }
 
     /// What the arguments derive; null for the default, and if they conflict.
-    private @Nullable Collation collationOf(
-            List<Parameter> parameters, Overloads.Match match, WrittenArguments written) {
-        int[] places =
-                match.isExpanded()
-                        ? null
-                        : match.overload().parameters().places(written, parameters.size());
+    private @Nullable Collation collationOf(List<Long> domains) {
         Derivation all = Derivation.DEFAULT;
         for (int i = 0; i < call.arguments().size(); i++) {
-            long declared = places == null ? 0 : parameters.get(places[i]).typeOid();
+            long declared = domains.get(i);
             all =
                     all.and(
                             Derivations.ofDomainValue(

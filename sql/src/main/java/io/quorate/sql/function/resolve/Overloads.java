@@ -74,6 +74,14 @@ public final class Overloads {
         return chosen == null ? null : new Match(chosen, best.types(), best.variadicExpanded());
     }
 
+    /// How the overload would take the arguments, whatever their types; null if their number or names do not fit.
+    public static @Nullable Match match(Overload overload, WrittenArguments written) {
+        Candidate<Entry> candidate = candidate(overload, written);
+        return candidate == null
+                ? null
+                : new Match(overload, candidate.types(), candidate.variadicExpanded());
+    }
+
     private static @Nullable Candidate<Entry> candidate(
             Overload overload, WrittenArguments written) {
         Entry entry = new Entry(overload, overload.rank(), false);
