@@ -2,9 +2,11 @@ package io.quorate.sql.algebra;
 
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.value.Datums;
 import java.util.HashSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Whether conditions that hold for a row imply another one: what an index with a predicate must know
 /// before it is used. Finds what is the same, `IS NOT NULL` behind strict operators, and bounds,
@@ -99,7 +101,6 @@ public final class Implication {
                 && call.children().getFirst().equals(other.children().getFirst())
                 && call.children().get(1) instanceof Expr.Constant value
                 && other.children().get(1) instanceof Expr.Constant bound
-                && value.type().sameTypeAs(bound.type())
                 && bounds(call, value, other, bound);
     }
 
@@ -118,11 +119,11 @@ public final class Implication {
     /// Whether `x known value` implies `x wanted bound`.
     private static boolean bounds(
             Expr.Call known, Expr.Constant value, Expr.Call wanted, Expr.Constant bound) {
-        if (value.value() == null || bound.value() == null) {
+        Integer order = compare(value, bound);
+        // Beside a `timestamptz`, the order of a date and a timestamp depends on the time zone.
+        if (order == null || !Exprs.isImmutable(known) || !Exprs.isImmutable(wanted)) {
             return false;
         }
-        SqlType type = value.type();
-        int order = Datums.compare(type, value.value(), bound.value());
         boolean equal = known.callee().isOperator("=");
         boolean strict = known.callee().isOperator(">") || known.callee().isOperator("<");
         boolean up = equal || known.callee().isOperator(">") || known.callee().isOperator(">=");
@@ -136,6 +137,26 @@ public final class Implication {
         if (wanted.callee().isOperator("<")) {
             return down && (order < 0 || order == 0 && strict);
         }
-        return wanted.callee().isOperator("<=") && down && order <= 0;
+        return wanted.callee().isOperator("<=") ? down && order <= 0 : equal && order == 0;
+    }
+
+    /// Null if either is NULL, or their types have no common order.
+    private static @Nullable Integer compare(Expr.Constant left, Expr.Constant right) {
+        Object a = left.value();
+        Object b = right.value();
+        if (a == null || b == null) {
+            return null;
+        }
+        TypeKind first = left.type().kind();
+        TypeKind second = right.type().kind();
+        if (first == TypeKind.DATE && second == TypeKind.TIMESTAMP) {
+            return Long.compare(DateTimes.comparedAsTimestamp((Long) a), (Long) b);
+        }
+        if (first == TypeKind.TIMESTAMP && second == TypeKind.DATE) {
+            return Long.compare((Long) a, DateTimes.comparedAsTimestamp((Long) b));
+        }
+        return left.type().sameTypeAs(right.type()) || (first.isInteger() && second.isInteger())
+                ? Datums.compare(left.type(), a, b)
+                : null;
     }
 }
