@@ -105,12 +105,8 @@ final class RowLocking {
         Map<ByteSlice, LockedRow> taken =
                 fresh.isEmpty()
                         ? Map.of()
-                        : locks.take(
-                                fresh,
-                                new HeldLock(mode, snapshots.timestamp()),
-                                wait,
-                                inOrder,
-                                null);
+                        : locks.takeRows(
+                                fresh, new HeldLock(mode, snapshots.timestamp()), wait, inOrder);
         // A stale run goes on with the values of its snapshot.
         fresh.stream().filter(key -> !taken.containsKey(key)).forEach(fromSnapshot::add);
         fromSnapshot.removeAll(inserted);
@@ -123,6 +119,12 @@ final class RowLocking {
                         : snapshots
                                 .unvalidatedReader()
                                 .getAll(new ArrayList<>(fromSnapshot), budget);
+        if (taken.size() < fresh.size() && locks.runs().isRerun()) {
+            // Inserts could make every run of an upsert stale, unless it holds the keys that it
+            // found free.
+            fresh.removeIf(key -> values.get(key) != null || locks.holds(key, mode));
+            locks.takeKeys(fresh, new HeldLock(mode, snapshots.timestamp()), wait, null);
+        }
         List<LockedRow> rows = new ArrayList<>(keys.size());
         for (ByteSlice key : keys) {
             LockedRow row = taken.getOrDefault(key, new LockedRow(false, values.get(key)));
@@ -158,11 +160,10 @@ final class RowLocking {
     /// Locks keys, given in order, and fails for one that exists.
     private void takeAbsent(Collection<ByteSlice> keys, RowLock mode) {
         if (!keys.isEmpty()) {
-            locks.take(
+            locks.takeKeys(
                     keys,
                     new HeldLock(mode, snapshots.timestamp()),
                     WaitPolicy.WAIT,
-                    false,
                     key -> reads.duplicateOf(key, options.autocommit()));
         }
     }
@@ -239,12 +240,8 @@ final class RowLocking {
             });
             takeAbsent(absent, mode);
             if (!others.isEmpty()) {
-                locks.take(
-                        others,
-                        new HeldLock(mode, snapshots.timestamp()),
-                        WaitPolicy.WAIT,
-                        false,
-                        null);
+                locks.takeKeys(
+                        others, new HeldLock(mode, snapshots.timestamp()), WaitPolicy.WAIT, null);
             }
         }
         deferred.clear();

@@ -194,19 +194,35 @@ final class TransactionLocks {
     /// Locks keys, given in order, that are not held in that mode yet. Gives no rows for keys among which one has a
     /// newer version: the statement is stale then.
     ///
+    /// A row that is gone is not locked. It may have moved, and a writer that moves it back would deadlock with the next run.
+    ///
     /// @param inOrder see [LockRequest]
+    SortedMap<ByteSlice, LockedRow> takeRows(
+            Collection<ByteSlice> keys, HeldLock wanted, WaitPolicy wait, boolean inOrder) {
+        return take(keys, wanted, OnNewer.LOCK_EVERY_ROW, wait, inOrder, null);
+    }
+
+    /// As [#takeRows], for keys that the statement needs with or without a row. From its second run on it locks all of them.
+    ///
     /// @param duplicate the error for a key that exists; null where keys may exist
-    SortedMap<ByteSlice, LockedRow> take(
+    void takeKeys(
             Collection<ByteSlice> keys,
             HeldLock wanted,
+            WaitPolicy wait,
+            @Nullable Function<ByteSlice, QuorateException> duplicate) {
+        take(keys, wanted, OnNewer.LOCK_ALL, wait, false, duplicate);
+    }
+
+    private SortedMap<ByteSlice, LockedRow> take(
+            Collection<ByteSlice> keys,
+            HeldLock wanted,
+            OnNewer onRerun,
             WaitPolicy wait,
             boolean inOrder,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
         keys.forEach(buffer::countLock);
         SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
-        // Few rows are deleted under a second run, and an upsert needs the keys of those.
-        OnNewer onNewer =
-                !rerunHelps ? OnNewer.FAIL : runs.isRerun() ? OnNewer.LOCK_ALL : OnNewer.LOCK_ROWS;
+        OnNewer onNewer = !rerunHelps ? OnNewer.FAIL : runs.isRerun() ? onRerun : OnNewer.LOCK_ROWS;
         byLock(keys)
                 .forEach((weaker, some) -> {
                     PessimisticLocker.Result result =

@@ -237,7 +237,7 @@ final class LockAcquisition {
         metDeleted |= isNewer && !absent.isEmpty();
         if (!isNewer || request.onNewer() == OnNewer.LOCK_ALL || request.duplicate() != null) {
             retry(new Part(absent, Aim.ABSENT, reply.forUpdate(), 0, part.unanswered()));
-        } else if (table.primary() == null) {
+        } else if (table.primary() == null && request.onNewer() == OnNewer.LOCK_ROWS) {
             // Looking for a primary among deleted rows would take a request for each.
             open.clear();
         }

@@ -36,7 +36,10 @@ public record LockRequest(
         /// The transaction fails.
         FAIL,
         /// It is locked for the statement's next run, unless its row is gone. PostgreSQL keeps such a lock too.
+        /// A transaction without locks gives up at the first row that is gone.
         LOCK_ROWS,
+        /// The same, but it never gives up, so that each run makes progress.
+        LOCK_EVERY_ROW,
         /// It is locked for the next run even without a row, which holds up inserts of that key.
         LOCK_ALL,
         /// The statement takes the newest version, whichever it is. A key without a row is never locked.
