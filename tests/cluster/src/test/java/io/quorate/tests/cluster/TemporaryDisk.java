@@ -12,6 +12,7 @@ import org.opentest4j.TestAbortedException;
 /// A small disk of its own in memory, which a test can fill.
 final class TemporaryDisk implements AutoCloseable {
     private static final int BLOCK_BYTES = 64 << 10;
+    private static final int FAILURES_MAX = 10;
 
     private final Path directory;
 
@@ -39,16 +40,20 @@ final class TemporaryDisk implements AutoCloseable {
         return directory;
     }
 
-    /// Leaves no byte free.
+    /// Writes until the disk is full. A node on it may free some of its reserve at once.
     void fill() throws IOException {
         try (FileChannel ballast =
                 FileChannel.open(ballast(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            while (true) {
-                ballast.write(ByteBuffer.allocate(BLOCK_BYTES));
-            }
-        } catch (IOException full) {
-            if (Files.getFileStore(directory).getUsableSpace() >= BLOCK_BYTES) {
-                throw full;
+            int failures = 0;
+            while (Files.getFileStore(directory).getUsableSpace() > 0) {
+                try {
+                    ballast.write(ByteBuffer.allocate(BLOCK_BYTES));
+                } catch (IOException failure) {
+                    // A node may have taken the last block first.
+                    if (++failures > FAILURES_MAX) {
+                        throw failure;
+                    }
+                }
             }
         }
     }
