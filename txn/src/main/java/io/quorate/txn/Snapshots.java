@@ -69,7 +69,12 @@ final class Snapshots {
 
     /// Reads the snapshot without adding to what a SERIALIZABLE commit validates.
     SnapshotReader unvalidatedReader() {
-        return readSet == null ? reader() : newReader(timestamp(), null);
+        return readSet == null ? reader() : unvalidatedReader(timestamp());
+    }
+
+    /// The same at an earlier snapshot of this transaction.
+    SnapshotReader unvalidatedReader(Timestamp snapshot) {
+        return newReader(snapshot, null);
     }
 
     /// The timestamp of the statement's snapshot; null if it has none. Draws none.

@@ -88,7 +88,7 @@ final class TransactionEnd {
         try {
             return switch (outcome) {
                 case CommitOutcome.Committed(Timestamp commit) -> commit;
-                case CommitOutcome.Aborted(AbortReason reason) -> throw errorOf(reason);
+                case CommitOutcome.Aborted(AbortReason reason) -> throw errorOf(reason, plan);
                 case CommitOutcome.Unknown(String why) ->
                         throw new OutcomeToken(plan.start(), plan.primary()).unknown(why);
             };
@@ -176,7 +176,7 @@ final class TransactionEnd {
                 Timestamp.max(latest, writes.readElsewhere()), locks.latestForUpdate());
     }
 
-    private QuorateException errorOf(AbortReason reason) {
+    private QuorateException errorOf(AbortReason reason, CommitPlan plan) {
         boolean rerun = options.autocommit();
         return switch (reason) {
             case AbortReason.Conflict _ -> Conflicts.newerRow(rerun);
@@ -184,7 +184,11 @@ final class TransactionEnd {
             // The key was absent when it was locked.
             case AbortReason.Exists(ByteSlice key) when locks.holds(key, RowLock.NO_KEY_UPDATE) ->
                     Conflicts.lostLock();
-            case AbortReason.Exists(ByteSlice key) -> reads.duplicateOf(key, rerun);
+            case AbortReason.Exists(ByteSlice key) -> {
+                AbortReason conflict =
+                        new DuplicateCheck(services, snapshots, locks, plan).conflictBehind(key);
+                yield conflict == null ? reads.duplicateOf(key, rerun) : errorOf(conflict, plan);
+            }
             case AbortReason.RolledBack(String why) -> Conflicts.rolledBack(why, rerun);
             case AbortReason.SchemaChanged() ->
                     Conflicts.rolledBack("a table it uses was altered meanwhile", false);

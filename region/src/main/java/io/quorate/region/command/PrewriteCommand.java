@@ -150,7 +150,7 @@ public final class PrewriteCommand implements WriteCommand {
     }
 
     /// A conflicting commit after the floor, or a value that is there and must not be. That a key exists is
-    /// told first: it is the answer that trying again would bring as well.
+    /// told first: the coordinator decides whether trying again could bring another answer.
     static @Nullable KeyError conflict(
             MvccReader reader, ByteSlice key, boolean mustNotExist, Timestamp floor, RowLock mode) {
         if (mustNotExist && reader.newestValue(key) != null) {

@@ -9,6 +9,7 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.metrics.Latency;
 import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +89,7 @@ public final class Committer {
                         oracle,
                         keepAlive,
                         prewriter,
-                        new Validator(calls, resolver, plan),
+                        new Validator(calls, resolver, plan.start(), plan.reads(), plan.snapshot()),
                         plan);
         long beganNanos = env.clock().nanos();
         CommitOutcome outcome = drive(driver);
@@ -119,6 +121,12 @@ public final class Committer {
             }
         }
         return outcome;
+    }
+
+    /// Null if no other transaction has written to the spans, given in order, between the two timestamps.
+    public @Nullable AbortReason validate(
+            Timestamp start, List<KeyRange> spans, Timestamp from, Timestamp to) {
+        return new Validator(calls, resolver, start, spans, from).validate(to);
     }
 
     private void count(CommitDriver driver) {

@@ -30,14 +30,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A lock in the way is pushed past the commit timestamp, as by any reader. Two validating transactions could push each
 /// other for ever, so the younger one waits for the older one instead, briefly, and then gives up.
-record Validator(RegionCalls calls, LockResolver resolver, CommitPlan plan) {
+record Validator(
+        RegionCalls calls,
+        LockResolver resolver,
+        Timestamp start,
+        List<KeyRange> reads,
+        Timestamp snapshot) {
     private static final long BACKOFF_FIRST_NANOS = 1_000_000;
     private static final long BACKOFF_MAX_NANOS = 100_000_000;
 
     /// Why the transaction cannot commit at that timestamp; null if it can.
     @Nullable AbortReason validate(Timestamp commit) {
         List<KeyRange> parts = new ArrayList<>();
-        for (KeyRange span : plan.reads()) {
+        for (KeyRange span : reads) {
             calls.regionsOf(span).forEach(region -> parts.add(region.range().intersect(span)));
         }
         List<Supplier<Optional<AbortReason>>> work = new ArrayList<>();
@@ -76,12 +81,7 @@ record Validator(RegionCalls calls, LockResolver resolver, CommitPlan plan) {
                                 RegionCalls.TIMEOUT_NANOS,
                                 header ->
                                         new RegionRequest.Validate(
-                                                header,
-                                                spans,
-                                                plan.start(),
-                                                plan.snapshot(),
-                                                commit,
-                                                resolved));
+                                                header, spans, start, snapshot, commit, resolved));
                 refusal =
                         switch (sent) {
                             case SendResult.Answered(RegionReply.Answer answer) ->
@@ -123,7 +123,7 @@ record Validator(RegionCalls calls, LockResolver resolver, CommitPlan plan) {
         }
 
         private @Nullable AbortReason resolve(LockInfo lock) {
-            boolean yields = resolver.isValidating(lock) && lock.start().isBefore(plan.start());
+            boolean yields = resolver.isValidating(lock) && lock.start().isBefore(start);
             if (yields && waitedNanos() < LockResolver.VALIDATION_GRACE_NANOS) {
                 backoff.pause(LockResolver.VALIDATION_GRACE_NANOS - waitedNanos());
                 return null;

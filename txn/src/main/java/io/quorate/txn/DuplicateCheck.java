@@ -1,0 +1,68 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.commit.AbortReason;
+import io.quorate.txn.commit.CommitPlan;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Tells a duplicate key from a write conflict after an optimistic commit has failed.
+///
+/// A prewrite stops at its first error. If that is an inserted key that exists, the key may still have been computed from a
+/// row that has changed since, such as a counter. With row locks the transaction would have computed another key.
+record DuplicateCheck(
+        Services services, Snapshots snapshots, TransactionLocks locks, CommitPlan plan) {
+    /// Why the commit would have failed without the duplicate; null if the duplicate is the error to report.
+    @Nullable AbortReason conflictBehind(ByteSlice duplicate) {
+        if (plan.locked()) {
+            return null;
+        }
+        Map<Timestamp, List<ByteSlice>> byFloor = new LinkedHashMap<>();
+        for (Mutation mutation : plan.mutations()) {
+            Cancellation.step();
+            if (mutation.mode().covers(RowLock.SHARE)
+                    && (!mutation.mustNotExist() || locks.protectsValue(mutation.key()))) {
+                byFloor.computeIfAbsent(mutation.conflictFloor(), _ -> new ArrayList<>())
+                        .add(mutation.key());
+            }
+        }
+        Mutation insert = plan.mutations().get(Collections.binarySearch(plan.keys(), duplicate));
+        if (byFloor.isEmpty()
+                || snapshots.unvalidatedReader(insert.conflictFloor()).get(duplicate) != null) {
+            return null;
+        }
+        Timestamp now = services.oracle().next();
+        for (Map.Entry<Timestamp, List<ByteSlice>> group : byFloor.entrySet()) {
+            Timestamp floor = group.getKey();
+            AbortReason reason =
+                    services.committer()
+                            .validate(plan.start(), rowsRead(group.getValue(), floor), floor, now);
+            if (reason != null) {
+                return reason instanceof AbortReason.ReadChanged(ByteSlice key)
+                        ? new AbortReason.Conflict(key)
+                        : reason;
+            }
+        }
+        return null;
+    }
+
+    /// Leaves out the index entries of new rows, which a true duplicate shares with the row that it duplicates.
+    private List<KeyRange> rowsRead(List<ByteSlice> keys, Timestamp floor) {
+        Map<ByteSlice, ByteSlice> existing =
+                snapshots.unvalidatedReader(floor).getAll(keys, ValueBudget.ofLocks());
+        return keys.stream()
+                .filter(key -> existing.containsKey(key) || locks.protectsValue(key))
+                .map(key -> new KeyRange(key, key.successor()))
+                .toList();
+    }
+}
