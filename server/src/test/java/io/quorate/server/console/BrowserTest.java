@@ -22,6 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 final class BrowserTest {
     private static final String MARKUP = "<img id=injected src=icon.svg>";
+    private static final String REPEAT_PARTITION =
+            """
+            window.partitions = setInterval(async () => {
+              const {default: bank} = await import('/bank.js');
+              // It is refused while an outage lasts.
+              await Promise.allSettled([bank.actions.disrupt('PARTITION 3')]);
+            }, 500)
+            """;
 
     @TempDir private Path directory;
 
@@ -128,8 +136,12 @@ final class BrowserTest {
             browser.click("//button[@aria-label='Pause node 2' and not(@disabled)]");
             browser.await("paused");
             browser.click("//button[@aria-label='Partition node 3' and not(@disabled)]");
+            browser.await("partitioned");
             browser.click("//a[.='Overview']");
+            // A partition heals by itself, on a busy machine before the page has shown it.
+            browser.evaluate(REPEAT_PARTITION);
             browser.await("Node 3 is not answering");
+            browser.evaluate("clearInterval(window.partitions)");
             browser.screenshot("overview");
             browser.await("The cluster is healthy");
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,19 +22,20 @@ final class BankDemoTest {
 
     private final StringWriter output = new StringWriter();
 
-    @TempDir private Path directory = Path.of("");
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory = Path.of("");
 
     /// [TarballIT] has the short form.
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void booksBalance() {
-        assertThat(bank("--seconds", "60")).isEqualTo(BOOKS_BALANCE);
+        assertThat(bank("--seconds", "60")).as("%s", output).isEqualTo(BOOKS_BALANCE);
     }
 
     @Test
     void booksBalanceWhileNodesAreKilled() {
         int status = bank("--seconds", FULL ? "300" : "10", "--kill-every", "3");
-        assertThat(status).isEqualTo(BOOKS_BALANCE);
+        assertThat(status).as("%s", output).isEqualTo(BOOKS_BALANCE);
     }
 
     @Test
@@ -49,7 +51,7 @@ final class BankDemoTest {
                         "4",
                         "--partition-every",
                         "5");
-        assertThat(status).isEqualTo(BOOKS_BALANCE);
+        assertThat(status).as("%s", output).isEqualTo(BOOKS_BALANCE);
         assertThat(output.toString()).contains(" pauses", " partitions");
     }
 
