@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.rel;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
@@ -22,10 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// It bypasses Calcite's process-wide type caches. They identify a type by name, and would return the
 /// old definition of a user type after ALTER TYPE.
 final class ExprTypes extends SqlTypeFactoryImpl {
+    /// A field of a row type with its name, before and after a rewrite.
+    private static final int FIELD_BYTES = 192;
+
     private record Key(int oid, List<SqlType.Field> fields) {}
 
     private final Map<Key, RelDataType> scalars = new HashMap<>();
     private int columns;
+    private long countedFields;
 
     ExprTypes() {
         super(RelDataTypeSystem.DEFAULT);
@@ -51,6 +56,12 @@ final class ExprTypes extends SqlTypeFactoryImpl {
             fields.add(of(type));
         }
         return createStructType(fields, names);
+    }
+
+    /// Counts a node's row type as statement memory, on top of those of the query and its joined subqueries so far.
+    void countRow(int width) {
+        countedFields += width;
+        StatementMemory.need(countedFields * FIELD_BYTES);
     }
 
     static SqlType sqlType(RelDataType type) {

@@ -1,6 +1,5 @@
 package io.quorate.sql.optimize.rel;
 
-import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
@@ -22,14 +21,8 @@ import org.apache.calcite.rel.logical.LogicalUnion;
 public final class ToCalcite {
     private static final double SYSTEM_VIEW_ROWS = 100;
 
-    /// A field of a row type with its name, before and after a rewrite.
-    private static final int COLUMN_BYTES = 192;
-
     private final RelOptCluster cluster;
     private final Statistics statistics;
-
-    /// Of all nodes so far.
-    private long columns;
 
     public ToCalcite(RelOptCluster cluster, Statistics statistics) {
         this.cluster = cluster;
@@ -44,8 +37,7 @@ public final class ToCalcite {
     /// Each node has a row type of its own, so a chain of windows or outer joins takes quadratic memory.
     public RelNode convert(Rel rel) {
         RelNode node = nodeOf(rel);
-        columns += Nodes.width(node);
-        StatementMemory.need(columns * COLUMN_BYTES);
+        RexTranslator.of(cluster).types().countRow(Nodes.width(node));
         return node;
     }
 

@@ -176,6 +176,18 @@ final class LargeValuesTest {
     }
 
     @Test
+    void theOperatorsOfAllSubqueriesAreCountedTogether() throws IOException {
+        String windows = joined(500, i -> "sum(id) OVER (ORDER BY id + " + i + ")", "+");
+        expect(
+                "SELECT id FROM small WHERE "
+                        + joined(
+                                30,
+                                i -> "id + " + i + " IN (SELECT " + windows + " FROM small)",
+                                " AND "),
+                "(53200|54000) .*");
+    }
+
+    @Test
     void longChainsAreAnswered() throws IOException {
         expect(
                 "SELECT count(*) FROM (" + joined(2_000, i -> "SELECT " + i, " UNION ALL ") + ") s",
