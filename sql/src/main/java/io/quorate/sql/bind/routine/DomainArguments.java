@@ -6,7 +6,9 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.Overloads;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// The domains that one overload takes for the arguments of a call. Overload resolution itself sees only base types.
 ///
@@ -31,16 +33,18 @@ record DomainArguments(Overloads.Match match, List<Long> domains) {
     }
 
     /// Whether both take the same base types, and this one agrees better with the domains of the arguments.
-    boolean hides(DomainArguments other, List<Long> given) {
-        return match.types().equals(other.match.types()) && score(given) > other.score(given);
+    boolean hides(DomainArguments other, WrittenArguments written, List<Long> given) {
+        return match.types().equals(other.match.types())
+                && score(written, given) > other.score(written, given);
     }
 
-    private int score(List<Long> given) {
-        int score = 0;
-        for (int i = 0; i < domains.size() && i < given.size(); i++) {
-            long wanted = domains.get(i);
-            score += wanted == 0 ? 1 : wanted == given.get(i) ? 2 : 0;
-        }
-        return score;
+    /// Unless all arguments match exactly, PostgreSQL takes each as its base type.
+    private int score(WrittenArguments written, List<Long> given) {
+        boolean isExact =
+                domains.equals(given)
+                        && IntStream.range(0, domains.size())
+                                .allMatch(i ->
+                                        match.types().get(i).sameTypeAs(written.types().get(i)));
+        return isExact ? Integer.MAX_VALUE : Collections.frequency(domains, 0L);
     }
 }

@@ -214,7 +214,8 @@ public final class RoutineCalls {
                         .map(each -> binding.declaredType(each.value()).domain())
                         .toList();
         return callable.stream()
-                .filter(each -> callable.stream().noneMatch(other -> other.hides(each, given)))
+                .filter(each ->
+                        callable.stream().noneMatch(other -> other.hides(each, written, given)))
                 .map(each -> each.match().overload())
                 .toList();
     }
