@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.CollatedValue;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
@@ -21,11 +22,14 @@ import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeVersions;
 import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.parse.Parser;
@@ -296,7 +300,36 @@ public final class DefinitionBinder {
     /// Binds the tree of a stored expression over the table's row.
     public ImplicitCasts implicitCasts(Expression stored, TableDescriptor table) {
         Resolution resolution = new Resolution();
-        return new ImplicitCasts(stored, resolve(stored, table, resolution), resolution, table);
+        return new ImplicitCasts(
+                stored, resolve(stored, table, resolution), resolution, table, this::declaredTypes);
+    }
+
+    private List<SqlType> declaredTypes(Callee callee) {
+        RoutineDescriptor own =
+                callee.isUserDefined() ? context.schema().routine(callee.oid()) : null;
+        if (own != null) {
+            return own.inputs().stream()
+                    .map(input -> RoutineTypes.of(input.typeOid(), context.schema()))
+                    .toList();
+        }
+        Routine builtIn =
+                callee.operator() == null
+                        ? functions.byOid(callee.oid())
+                        : callee.operator().function();
+        return builtIn == null ? List.of() : builtIn.argumentTypes();
+    }
+
+    /// Whether two stored expressions compute the same over the table's row, also if only one spells out a cast.
+    public boolean areSame(String first, String second, TableDescriptor table) {
+        return first.equals(second)
+                || (!UnboundText.isMarked(first)
+                        && !UnboundText.isMarked(second)
+                        && resolve(Parser.parseExpression(first), table, new Resolution())
+                                .equals(
+                                        resolve(
+                                                Parser.parseExpression(second),
+                                                table,
+                                                new Resolution())));
     }
 
     private Expr resolve(Expression stored, TableDescriptor table, Resolution resolution) {

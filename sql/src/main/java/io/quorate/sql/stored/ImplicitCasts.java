@@ -1,5 +1,6 @@
 package io.quorate.sql.stored;
 
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -10,19 +11,35 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The implicit casts that PostgreSQL would record in a bound expression over a table, by the identity of their operands.
+/// The expression must be [without BETWEEN][Normalizer#withoutBetween], which uses one operand twice.
 public final class ImplicitCasts {
+    private static final List<SqlType> TAKE_DOMAINS =
+            List.of(SqlType.ANY, SqlType.ANYELEMENT, SqlType.ANYNONARRAY);
+
+    private final Function<Callee, List<SqlType>> declaredTypes;
+    private final Set<Expr> polymorphicArguments =
+            Collections.newSetFromMap(new IdentityHashMap<>());
     private final Resolution resolution;
     private final TableDescriptor table;
     private final Map<Expr, SqlType> boundCasts = new IdentityHashMap<>();
     private final Map<Node, SqlType> targets = new IdentityHashMap<>();
 
     public ImplicitCasts(
-            Expression tree, Expr bound, Resolution resolution, TableDescriptor table) {
+            Expression tree,
+            Expr bound,
+            Resolution resolution,
+            TableDescriptor table,
+            Function<Callee, List<SqlType>> declaredTypes) {
+        this.declaredTypes = declaredTypes;
         this.resolution = resolution;
         this.table = table;
         collectBound(bound);
@@ -47,6 +64,13 @@ public final class ImplicitCasts {
     private void collectBound(Expr value) {
         if (value instanceof Expr.Cast cast && !cast.explicit()) {
             boundCasts.put(cast.operand(), cast.type());
+        }
+        List<SqlType> declared =
+                value instanceof Expr.Call call ? declaredTypes.apply(call.callee()) : List.of();
+        for (int i = 0; !declared.isEmpty() && i < value.children().size(); i++) {
+            if (TAKE_DOMAINS.contains(declared.get(Math.min(i, declared.size() - 1)))) {
+                polymorphicArguments.add(value.children().get(i));
+            }
         }
         value.children().forEach(this::collectBound);
     }
@@ -84,6 +108,7 @@ public final class ImplicitCasts {
                         : null;
         return column != null
                         && column.domain() != 0
+                        && !polymorphicArguments.contains(value)
                         && (isOperator(parent) || parent instanceof Expression.Argument)
                 ? column.type()
                 : null;
@@ -92,7 +117,6 @@ public final class ImplicitCasts {
     private static boolean isOperator(Node node) {
         return switch (node) {
             case Expression.BinaryOperator _,
-                    Condition.Between _,
                     Condition.InList _,
                     Condition.IsDistinct _,
                     Condition.Like _,

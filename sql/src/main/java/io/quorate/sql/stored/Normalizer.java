@@ -14,6 +14,7 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
 import java.util.ArrayList;
@@ -102,6 +103,20 @@ public final class Normalizer {
         return operand instanceof Compound.Row row
                 ? row.elements().stream().anyMatch(this::hasSeveralTypes)
                 : resolution.literalsOfSeveralTypes.contains(operand);
+    }
+
+    /// With comparisons for each BETWEEN. It is parsed again, so that each use of an operand is a node of its own.
+    public static Expression withoutBetween(Expression stored) {
+        Expression expanded =
+                Trees.rewrite(
+                        stored,
+                        node ->
+                                node instanceof Condition.Between between
+                                        ? comparisons(between)
+                                        : node);
+        return expanded == stored
+                ? stored
+                : Parser.parseExpression(AstPrinter.expression(expanded));
     }
 
     static Expression comparisons(Condition.Between between) {

@@ -87,7 +87,8 @@ final class InheritedParts {
         CheckDescriptor own = checkNamed(check.name(), child);
         if (own == null
                 ? child.hasConstraint(check.name())
-                : !own.expressionSql().equals(check.expressionSql())) {
+                : !session.definitions()
+                        .areSame(own.expressionSql(), check.expressionSql(), child)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_OBJECT,
                     "constraint \"%s\" for relation \"%s\" already exists"

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.hierarchy;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
@@ -116,7 +117,8 @@ final class ParentRules {
     }
 
     /// An existing table must have the columns and checks of its new parent.
-    static void requireAlike(TableDescriptor child, TableDescriptor parent) {
+    static void requireAlike(
+            TableDescriptor child, TableDescriptor parent, DefinitionBinder binder) {
         for (ColumnDescriptor column : parent.visibleColumns()) {
             ColumnDescriptor own = child.column(column.name());
             if (own == null) {
@@ -131,14 +133,16 @@ final class ParentRules {
         }
         for (CheckDescriptor check : Hierarchy.inheritableChecks(parent)) {
             CheckDescriptor own = InheritedParts.checkNamed(check.name(), child);
-            if (own != null && !own.expressionSql().equals(check.expressionSql())) {
+            if (own != null && !binder.areSame(own.expressionSql(), check.expressionSql(), child)) {
                 throw unlike(
                         "child table \"%s\" has different definition for check constraint \"%s\""
                                 .formatted(child.name(), check.name()));
             }
             // Earlier releases took the same condition under any name.
-            if (child.checks().stream()
-                    .noneMatch(each -> each.expressionSql().equals(check.expressionSql()))) {
+            if (own == null
+                    && child.checks().stream()
+                            .noneMatch(
+                                    each -> each.expressionSql().equals(check.expressionSql()))) {
                 throw unlike("child table is missing constraint \"%s\"".formatted(check.name()));
             }
         }

@@ -121,7 +121,7 @@ public final class Parentage {
         }
         TableDescriptor table = ParentRules.table(attach.table(), session);
         ParentRules.requireAttachable(table, found, changes.known());
-        ParentRules.requireAlike(table, found);
+        ParentRules.requireAlike(table, found, session.definitions());
         changes.changeChildrenOf(found);
         takeOverTree(table);
         join(current(table), current(found), attach.bound());
@@ -293,7 +293,7 @@ public final class Parentage {
         if (parents.contains(parent.oid())) {
             throw ParentRules.inheritedTwice(parent);
         }
-        ParentRules.requireAlike(table, parent);
+        ParentRules.requireAlike(table, parent, session.definitions());
         TriggerClones.inherit(table);
         parents.add(parent.oid());
         changes.put(table.withInheritance(table.inheritance().withParents(parents, null)));

@@ -356,8 +356,11 @@ public final class TreeAlterations {
         if (known == null
                 || table.inheritance().isPartition()
                 || table.inheritance().originOf(known.oid()) == 0
-                || !known.expressionSql()
-                        .equals(session.definitions().check(check.condition(), table))) {
+                || !session.definitions()
+                        .areSame(
+                                known.expressionSql(),
+                                session.definitions().check(check.condition(), table),
+                                table)) {
             return false;
         }
         session.notice(

@@ -14,6 +14,7 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.stored.ImplicitCasts;
+import io.quorate.sql.stored.Normalizer;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
@@ -68,11 +69,17 @@ final class RetypedExpressions {
 
     private String rebind(String sql, Function<Expression, String> bind) {
         Expression stored = Parser.parseExpression(sql);
+        Expression expanded = Normalizer.withoutBetween(stored);
+        Supplier<Expression> withOldCasts =
+                () -> (Expression) withCasts(expanded, oldCasts(expanded));
         List<Supplier<Expression>> forms =
                 List.of(
                         // Unchanged text lets a wider type keep the table's rows and indexes.
-                        () -> withOldCasts(stored, binder.implicitCasts(stored, after)),
-                        () -> withOldCasts(stored, null),
+                        () ->
+                                areImplied(oldCasts(expanded), expanded)
+                                        ? stored
+                                        : withOldCasts.get(),
+                        withOldCasts,
                         () -> stored,
                         () -> Trees.rewrite(stored, this::asLiteral));
         List<QuorateException> errors = new ArrayList<>();
@@ -88,36 +95,43 @@ final class RetypedExpressions {
         throw first;
     }
 
-    /// @param remaining the casts under the new types; if they do all that the old ones did, none is written out
-    private Expression withOldCasts(Expression stored, @Nullable ImplicitCasts remaining) {
-        ImplicitCasts old = binder.implicitCasts(stored, before);
+    /// Empty unless the expression reads a changed column. Leaves out the cast of a column to its new type.
+    private Map<Node, SqlType> oldCasts(Expression expression) {
         Map<Node, SqlType> casts = new IdentityHashMap<>();
+        if (StoredExpressions.columns(expression).stream()
+                .allMatch(name -> newType(name) == null)) {
+            return casts;
+        }
+        ImplicitCasts old = binder.implicitCasts(expression, before);
         Trees.walk(
-                stored,
+                expression,
                 node -> {
                     SqlType target = old.targetOf(node);
-                    if (target != null && needsCast((Expression) node, target)) {
+                    SqlType changed =
+                            node instanceof Expression.ColumnReference column
+                                    ? newType(column.last())
+                                    : null;
+                    if (target != null && (changed == null || !changed.sameTypeAs(target))) {
                         casts.put(node, target);
                     }
                 });
-        boolean areImplied =
-                remaining != null
-                        && casts.entrySet().stream()
-                                .allMatch(
-                                        cast -> remaining.isUsedAs(cast.getKey(), cast.getValue()));
-        return areImplied ? stored : (Expression) withCasts(stored, casts);
+        return casts;
     }
 
-    private boolean needsCast(Expression operand, SqlType target) {
-        for (String name : StoredExpressions.columns(operand)) {
-            ColumnDescriptor old = before.column(name);
-            ColumnDescriptor changed = after.column(name);
-            if (old != null && changed != null && !old.type().sameTypeAs(changed.type())) {
-                return !(operand instanceof Expression.ColumnReference
-                        && changed.type().sameTypeAs(target));
-            }
-        }
-        return false;
+    /// Null if the column keeps its type.
+    private @Nullable SqlType newType(String column) {
+        ColumnDescriptor old = before.column(column);
+        ColumnDescriptor changed = after.column(column);
+        return old == null || changed == null || old.type().sameTypeAs(changed.type())
+                ? null
+                : changed.type();
+    }
+
+    /// Whether binding under the new types applies all these casts by itself.
+    private boolean areImplied(Map<Node, SqlType> casts, Expression expression) {
+        ImplicitCasts remaining = binder.implicitCasts(expression, after);
+        return casts.entrySet().stream()
+                .allMatch(cast -> remaining.isUsedAs(cast.getKey(), cast.getValue()));
     }
 
     private Node withCasts(Node node, Map<Node, SqlType> casts) {
