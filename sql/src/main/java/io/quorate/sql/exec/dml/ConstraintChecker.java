@@ -411,17 +411,23 @@ public final class ConstraintChecker {
             Cancellation.check();
             transaction.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
             wanted.forEach((key, each) -> {
-                if (hasTwo(KeyRange.prefix(key), transaction)) {
+                List<ByteSlice> entries = firstTwo(KeyRange.prefix(key), transaction);
+                if (!entries.isEmpty()) {
+                    // Waits for a transaction that removes one; if that commits, the check runs
+                    // again.
+                    transaction.lock(entries, RowLock.KEY_SHARE, WaitPolicy.WAIT);
                     throw duplicate(each, frame);
                 }
             });
         }
     }
 
-    private static boolean hasTwo(KeyRange range, Transaction transaction) {
+    /// Empty if the range has fewer.
+    private static List<ByteSlice> firstTwo(KeyRange range, Transaction transaction) {
         try (Transaction.RowCursor entries = transaction.scan(range, false, 2)) {
             KeyValue first = entries.next();
-            return first != null && entries.next() != null;
+            KeyValue second = first == null ? null : entries.next();
+            return first == null || second == null ? List.of() : List.of(first.key(), second.key());
         }
     }
 

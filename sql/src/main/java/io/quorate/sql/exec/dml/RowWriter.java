@@ -496,7 +496,8 @@ final class RowWriter implements TableWriter {
 
     private void removeEntry(IndexDescriptor index, IndexEntry entry, ByteSlice rowKey) {
         Cancellation.step();
-        if (entry.mustBeUnique() || index.isExclusion()) {
+        boolean isDeferrable = index.isDistinct() && !index.unique();
+        if (entry.mustBeUnique() || index.isExclusion() || isDeferrable) {
             // An insert of a conflicting value must wait to learn whether the entry goes.
             transaction.delete(entry.key());
             if (!transaction.isOptimistic()) {
