@@ -28,17 +28,23 @@ record DuplicateCheck(
             return null;
         }
         Map<Timestamp, List<ByteSlice>> byFloor = new LinkedHashMap<>();
+        boolean hasLocks = false;
         for (Mutation mutation : plan.mutations()) {
             Cancellation.step();
-            if (mutation.mode().covers(RowLock.SHARE)
-                    && (!mutation.mustNotExist() || locks.protectsValue(mutation.key()))) {
+            boolean isLocked = locks.protectsValue(mutation.key());
+            hasLocks |= isLocked;
+            if (isLocked || (mutation.mode().covers(RowLock.SHARE) && !mutation.mustNotExist())) {
                 byFloor.computeIfAbsent(mutation.conflictFloor(), _ -> new ArrayList<>())
                         .add(mutation.key());
             }
         }
-        Mutation insert = plan.mutations().get(Collections.binarySearch(plan.keys(), duplicate));
-        if (byFloor.isEmpty()
-                || snapshots.unvalidatedReader(insert.conflictFloor()).get(duplicate) != null) {
+        if (byFloor.isEmpty()) {
+            return null;
+        }
+        // The usual case, which spares a large insert the reads below.
+        if (!hasLocks
+                && snapshots.unvalidatedReader(Collections.min(byFloor.keySet())).get(duplicate)
+                        != null) {
             return null;
         }
         Timestamp now = services.oracle().next();

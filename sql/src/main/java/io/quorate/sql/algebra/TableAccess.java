@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
 /// @param locked the tables under a locking clause such as FOR UPDATE
 /// @param scans how often the statement names a stored table to read it
 /// @param readsTrees whether some scan has a [TableTree]
+/// @param hasConditionalUpsert whether it has ON CONFLICT DO UPDATE … WHERE, which also locks the rows that it leaves unchanged
 public record TableAccess(
         List<TableDescriptor> scanned,
         List<TableDescriptor> locked,
         int scans,
         boolean readsSystemViews,
-        boolean readsTrees) {
-    public static final TableAccess NONE = new TableAccess(List.of(), List.of(), 0, false, false);
+        boolean readsTrees,
+        boolean hasConditionalUpsert) {
+    public static final TableAccess NONE =
+            new TableAccess(List.of(), List.of(), 0, false, false, false);
 
     public static TableAccess of(BoundStatement statement) {
         Collector found = new Collector();
@@ -29,11 +32,13 @@ public record TableAccess(
                 List.copyOf(found.locked.values()),
                 found.scans,
                 found.readsSystemViews,
-                found.readsTrees);
+                found.readsTrees,
+                found.hasConditionalUpsert);
     }
 
+    /// Whether it locks rows that it may not write, so that no commit would wait for their writers.
     public boolean locksRows() {
-        return !locked.isEmpty();
+        return !locked.isEmpty() || hasConditionalUpsert;
     }
 
     private static final class Collector {
@@ -42,6 +47,7 @@ public record TableAccess(
         private int scans;
         private boolean readsSystemViews;
         private boolean readsTrees;
+        private boolean hasConditionalUpsert;
 
         void statement(BoundStatement statement) {
             switch (statement) {
@@ -52,6 +58,7 @@ public record TableAccess(
                     if (insert.conflict() != null) {
                         assignments(insert.conflict().assignments());
                         expression(insert.conflict().where());
+                        hasConditionalUpsert |= insert.conflict().where() != null;
                     }
                 }
                 case BoundStatement.BoundUpdate update -> {

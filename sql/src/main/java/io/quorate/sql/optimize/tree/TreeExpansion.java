@@ -160,7 +160,8 @@ public final class TreeExpansion {
                 List.copyOf(locked.values()),
                 named.scans() + furtherScans,
                 named.readsSystemViews(),
-                named.readsTrees());
+                named.readsTrees(),
+                named.hasConditionalUpsert());
     }
 
     /// Null if no run could choose fewer members.

@@ -53,6 +53,24 @@ final class MovingRowsTest {
         }
     }
 
+    @Test
+    void anOptimisticCommitReportsTheConflictBehindADuplicate() {
+        try (Scenario scenario = new Scenario()) {
+            Connection a = scenario.connect(1);
+            Connection b = scenario.connect(2);
+            a.run("CREATE TABLE done (id int PRIMARY KEY); CREATE TABLE job (id int PRIMARY KEY)");
+            a.run("INSERT INTO job VALUES (1), (2); SET transaction_mode = optimistic");
+
+            a.run("BEGIN; DELETE FROM job WHERE id = 1");
+            b.run("DELETE FROM job WHERE id = 1; INSERT INTO done VALUES (1)");
+            assertThat(a.query("INSERT INTO done VALUES (1); COMMIT")).isEqualTo("ERROR 40001");
+
+            a.run("BEGIN; DELETE FROM job WHERE id = 2");
+            b.run("INSERT INTO done VALUES (2)");
+            assertThat(a.query("INSERT INTO done VALUES (2); COMMIT")).isEqualTo("ERROR 23505");
+        }
+    }
+
     private static String move(Random random) {
         String update =
                 "UPDATE job SET state = (state + %d) %% %d, n = n + 1 WHERE id = %d"
