@@ -177,7 +177,8 @@ final class CollationsTest {
         String column = "t." + pick("de", "de", "sv", "padded", "plain");
         return switch (random.nextInt(8)) {
             case 0 -> "(%s COLLATE %s)".formatted(column, pick("\"C\"", "numbers", "\"sv-x-icu\""));
-            case 1 -> pick("lower(%s)", "(%s || 'a')", "coalesce(%s, 'B')").formatted(column);
+            // Padded like char(4): of equal values that look different, a group may show either.
+            case 1 -> pick("lower(%s)", "(%s || 'a')", "coalesce(%s, 'B   ')").formatted(column);
             default -> column;
         };
     }

@@ -113,7 +113,19 @@ final class OrmQueriesTest {
 
     private Optional<String> excess(String sql, int factor, int spare) {
         long before = Long.parseLong(rows(postgres, "BEGIN; " + ROWS_READ).getFirst());
-        List<String> expected = rows(postgres, sql);
+        Answer answer = postgres.ask(sql);
+        if (answer instanceof Answer.Failure failure && failure.sqlState().equals("57014")) {
+            // Some of its plans are quadratic. Hash joins give the answer, and a smaller budget.
+            before =
+                    Long.parseLong(
+                            rows(
+                                            postgres,
+                                            "ROLLBACK; BEGIN; SET LOCAL enable_nestloop = off; SET LOCAL statement_timeout = 0; "
+                                                    + ROWS_READ)
+                                    .getFirst());
+            answer = postgres.ask(sql);
+        }
+        List<String> expected = rowsOf(answer, sql);
         long rowsRead = Long.parseLong(rows(postgres, ROWS_READ).getFirst()) - before;
         rows(postgres, "ROLLBACK");
         assertThat(undone(sql)).as(sql).containsExactlyInAnyOrderElementsOf(expected);
@@ -140,7 +152,10 @@ final class OrmQueriesTest {
     }
 
     private static List<String> rows(PostgresConnection connection, String sql) {
-        Answer answer = connection.ask(sql);
+        return rowsOf(connection.ask(sql), sql);
+    }
+
+    private static List<String> rowsOf(Answer answer, String sql) {
         assertThat(answer).as(sql).isInstanceOf(Answer.Rows.class);
         return ((Answer.Rows) answer).rows();
     }
