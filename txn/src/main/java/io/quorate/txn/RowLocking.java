@@ -188,9 +188,15 @@ final class RowLocking {
                         && locks.held(key) == null
                         && services.env().allows(Shortcut.LOCK_NEWEST);
         if (!inOneStep) {
-            return reads.get(key) == null
-                    ? null
-                    : lock(List.of(key), mode, WaitPolicy.WAIT).getFirst().value();
+            if (reads.get(key) != null) {
+                return lock(List.of(key), mode, WaitPolicy.WAIT).getFirst().value();
+            }
+            if (buffer.get(key) == null && locks.held(key) != null) {
+                // A client retries after a lost lock, but not if its locked row seems to be
+                // missing.
+                locks.verify(List.of(key));
+            }
+            return null;
         }
         // The lock is raised to the version that it finds. No commit appears below it afterwards,
         // so it must not be older than the statement's table locks.

@@ -276,8 +276,13 @@ final class TransactionLocks {
     /// Locks are lost with their leader. A prewrite would notice; without writes, they are requested
     /// again at their original timestamps, which leaves no record for others to conflict with.
     void verify() {
+        verify(table.held());
+    }
+
+    /// The same for some of the held keys.
+    void verify(Collection<ByteSlice> heldKeys) {
         try {
-            byLock(table.held())
+            byLock(heldKeys)
                     .forEach((held, keys) ->
                             send(
                                     keys,

@@ -73,6 +73,28 @@ class RowLocksTest {
     }
 
     @Test
+    void soIsAChangeOfALockedRowThatIsGone() {
+        cluster.machine(3).kill();
+        b.run("DELETE FROM job WHERE id = 1");
+        assertThat(a.query("DELETE FROM job WHERE id = 1")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
+    void soIsThatChangeAfterAPauseOfTheGateway() {
+        cluster.machine(1).pause();
+        b.run("DELETE FROM job WHERE id = 1");
+        cluster.machine(1).resume();
+        assertThat(a.query("UPDATE job SET taken = true WHERE id = 1")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
+    void aTransactionMayMissARowThatItDeletedItself() {
+        a.run("DELETE FROM job WHERE id = 1");
+        assertThat(a.query("DELETE FROM job WHERE id = 1 RETURNING id")).isEmpty();
+        a.run("COMMIT");
+    }
+
+    @Test
     void aViolationStandsIfNobodyUsedTheLostLock() {
         cluster.machine(3).kill();
         b.run("INSERT INTO job VALUES (41)");
