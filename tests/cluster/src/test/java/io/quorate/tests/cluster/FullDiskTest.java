@@ -84,13 +84,13 @@ final class FullDiskTest {
             while (insertNoise(url, batches % 2 == 0 ? "dropped" : "truncated")) {
                 batches++;
             }
+            // Only once: each time takes a part of the reserves, which DROP and TRUNCATE need.
+            for (TemporaryDisk disk : disks) {
+                disk.fill();
+            }
             for (String each : nodes.urls()) {
                 // Nodes that are short of space shrink their logs, which makes some room.
-                do {
-                    for (TemporaryDisk disk : disks) {
-                        disk.fill();
-                    }
-                } while (insertNoise(each, "truncated"));
+                Await.until("inserts are refused", 300, () -> !insertNoise(each, "truncated"));
                 assertThat(Sql.longs(each, "SELECT count(*) FROM kept")).containsExactly(100L);
             }
             assertThat(Sql.longs(url, "SELECT count(*) FROM dropped"))

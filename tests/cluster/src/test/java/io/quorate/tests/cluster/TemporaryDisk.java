@@ -12,7 +12,6 @@ import org.opentest4j.TestAbortedException;
 /// A small disk of its own in memory, which a test can fill.
 final class TemporaryDisk implements AutoCloseable {
     private static final int BLOCK_BYTES = 64 << 10;
-    private static final int FAILURES_MAX = 10;
 
     private final Path directory;
 
@@ -40,20 +39,19 @@ final class TemporaryDisk implements AutoCloseable {
         return directory;
     }
 
-    /// Writes until the disk is full. A node on it may free some of its reserve at once.
+    /// Takes the space that is free now, but not what a node then frees of its reserve.
     void fill() throws IOException {
+        long left = Files.getFileStore(directory).getUsableSpace();
         try (FileChannel ballast =
                 FileChannel.open(ballast(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            int failures = 0;
-            while (Files.getFileStore(directory).getUsableSpace() > 0) {
-                try {
-                    ballast.write(ByteBuffer.allocate(BLOCK_BYTES));
-                } catch (IOException failure) {
-                    // A node may have taken the last block first.
-                    if (++failures > FAILURES_MAX) {
-                        throw failure;
-                    }
-                }
+            while (left > 0) {
+                left -= ballast.write(ByteBuffer.allocate(BLOCK_BYTES));
+            }
+        } catch (IOException failure) {
+            // A node may have taken the last blocks first.
+            if (!String.valueOf(failure.getMessage()).contains("No space left")
+                    && Files.getFileStore(directory).getUsableSpace() >= BLOCK_BYTES) {
+                throw failure;
             }
         }
     }
