@@ -463,6 +463,12 @@ public final class RaftStore implements Closeable {
         return !reserve.isLow() && (placing == null || placing.majorityHasRoom(group));
     }
 
+    /// Whether a majority of the group's voters can still store a write that may use their reserves.
+    public boolean hasReserveFor(GroupId group) {
+        PlacementLoop placing = placement;
+        return placing == null || placing.majorityHasReserve(group);
+    }
+
     private void roomChanged() {
         boolean isLow = reserve.isLow();
         log.saveSpace(isLow);
@@ -502,6 +508,11 @@ public final class RaftStore implements Closeable {
         @Override
         public boolean isDiskFull() {
             return reserve.isLow();
+        }
+
+        @Override
+        public boolean isReserveExhausted() {
+            return reserve.isExhausted();
         }
 
         @Override

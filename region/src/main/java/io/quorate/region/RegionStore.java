@@ -356,7 +356,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             if (refusal != null) {
                 return refusal;
             }
-            if (!groups.hasRoomFor(request.header().region().group()) && !mayUseReserve(request)) {
+            GroupId group = request.header().region().group();
+            if (!groups.hasRoomFor(group)
+                    && !(mayUseReserve(request) && groups.hasReserveFor(group))) {
                 return new RegionError.DiskFull();
             }
             if (!throttle.admit(request, replica.descriptor().replicas())) {

@@ -14,6 +14,7 @@ record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
     /// @param isStopping whether the node is handing over its leaders to stop
     /// @param reportStamp changes when the node's [StoreReport] does, apart from its loads
     /// @param usage null before cluster version 3
+    /// @param isExhausted whether the disk's reserve is used up too; sent only with a usage
     record Stats(
             int replicas,
             int leaders,
@@ -23,11 +24,12 @@ record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
             boolean hasSpareRoom,
             boolean isStopping,
             long reportStamp,
-            @Nullable Usage usage) {
-        static final Stats EMPTY = new Stats(0, 0, 0, false, true, true, false, 0, null);
+            @Nullable Usage usage,
+            boolean isExhausted) {
+        static final Stats EMPTY = new Stats(0, 0, 0, false, true, true, false, 0, null, false);
 
         /// With what may have changed since the counts were taken.
-        Stats asOfNow(boolean hasRoomNow, boolean isStoppingNow) {
+        Stats asOfNow(boolean hasRoomNow, boolean isExhaustedNow, boolean isStoppingNow) {
             return new Stats(
                     replicas,
                     leaders,
@@ -37,7 +39,8 @@ record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
                     hasSpareRoom,
                     isStoppingNow,
                     reportStamp,
-                    usage);
+                    usage,
+                    isExhaustedNow);
         }
     }
 }

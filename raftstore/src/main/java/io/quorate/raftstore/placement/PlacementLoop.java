@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,8 @@ public final class PlacementLoop {
 
         boolean isDiskFull();
 
+        boolean isReserveExhausted();
+
         /// Of every replica. Waits for the loops; a loop that does not answer counts as one replica that is behind.
         List<ReplicaProgress> progress();
 
@@ -122,7 +125,11 @@ public final class PlacementLoop {
                         env,
                         directory,
                         config,
-                        () -> stats.asOfNow(!store.isDiskFull(), isStopping));
+                        () ->
+                                stats.asOfNow(
+                                        !store.isDiskFull(),
+                                        store.isReserveExhausted(),
+                                        isStopping));
         health = new HealthWatch(env, store, directory, config, this::nodes, () -> usage);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
@@ -174,8 +181,17 @@ public final class PlacementLoop {
 
     /// False if a majority of the group's voters cannot be had without one whose disk is full.
     public boolean majorityHasRoom(GroupId id) {
+        return majorityCanStore(id, Greeting.Stats::hasRoom);
+    }
+
+    /// The same for writes that may use the disks' reserves.
+    public boolean majorityHasReserve(GroupId id) {
+        return majorityCanStore(id, each -> !each.isExhausted());
+    }
+
+    private boolean majorityCanStore(GroupId id, Predicate<Greeting.Stats> hasRoom) {
         LocalGroup group = watch.knowsFullDisk() ? store.group(id) : null;
-        return group == null || watch.roster().majorityHasRoom(group.status().voters());
+        return group == null || watch.roster().majorityHasRoom(group.status().voters(), hasRoom);
     }
 
     /// As [io.quorate.raftstore.RaftStore#wouldSpread].
@@ -304,7 +320,8 @@ public final class PlacementLoop {
                 freeBytes >= SPARE_BYTES_MIN,
                 false,
                 isReportChanged ? nowNanos : stats.reportStamp(),
-                env.clusterVersion() >= PlacementWire.USAGE_CLUSTER_VERSION ? usage : null);
+                env.clusterVersion() >= PlacementWire.USAGE_CLUSTER_VERSION ? usage : null,
+                store.isReserveExhausted());
     }
 
     /// The groups that are led here and can be led elsewhere. Those with the same voters stay together.

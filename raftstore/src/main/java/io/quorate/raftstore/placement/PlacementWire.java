@@ -66,6 +66,7 @@ final class PlacementWire {
             out.putByte(usage == null ? VERSION : USAGE_VERSION);
             if (usage != null) {
                 writeUsage(usage, out);
+                out.putBoolean(greeting.stats().isExhausted());
             }
             writeGreeting(greeting, out);
         }
@@ -132,6 +133,7 @@ final class PlacementWire {
     }
 
     private static Greeting readGreeting(@Nullable Usage usage, ByteReader in) {
+        boolean isExhausted = usage != null && in.getBoolean();
         return new Greeting(
                 new Greeting.Stats(
                         in.getVarInt(),
@@ -142,7 +144,8 @@ final class PlacementWire {
                         in.getBoolean(),
                         in.getBoolean(),
                         in.getLong(),
-                        usage),
+                        usage,
+                        isExhausted),
                 in.getVarLong(),
                 in.getBoolean() ? ClusterMap.read(in) : null);
     }

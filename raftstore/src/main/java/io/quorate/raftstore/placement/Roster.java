@@ -6,6 +6,7 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The members of the cluster as one of them sees them at one moment.
@@ -58,9 +59,9 @@ record Roster(SortedMap<NodeId, Sight> nodes) {
     }
 
     /// False if the live voters with room are no majority, and another live one has none.
-    boolean majorityHasRoom(List<NodeId> voters) {
+    boolean majorityHasRoom(List<NodeId> voters, Predicate<Greeting.Stats> hasRoom) {
         List<Sight> live = voters.stream().map(this::sightOf).filter(Sight::isLive).toList();
-        long withRoom = live.stream().filter(sight -> sight.stats().hasRoom()).count();
+        long withRoom = live.stream().map(Sight::stats).filter(hasRoom).count();
         return withRoom == live.size() || 2 * withRoom > voters.size();
     }
 

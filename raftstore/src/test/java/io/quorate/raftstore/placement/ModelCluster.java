@@ -169,7 +169,8 @@ final class ModelCluster {
                         true,
                         false,
                         0,
-                        tellsUsage ? usage : null);
+                        tellsUsage ? usage : null,
+                        false);
         nodes.put(node, new Roster.Sight(record(node), Liveness.LIVE, true, stats));
     }
 

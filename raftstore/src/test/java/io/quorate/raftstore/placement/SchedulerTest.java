@@ -261,7 +261,16 @@ class SchedulerTest {
                             liveness,
                             true,
                             new Greeting.Stats(
-                                    0, 0, 0, false, !node.contains("#"), true, false, 0, null)));
+                                    0,
+                                    0,
+                                    0,
+                                    false,
+                                    !node.contains("#"),
+                                    true,
+                                    false,
+                                    0,
+                                    null,
+                                    false)));
         }
         return new Roster(nodes);
     }

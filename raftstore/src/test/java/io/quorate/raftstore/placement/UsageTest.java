@@ -55,7 +55,7 @@ class UsageTest {
 
     @Test
     void messagesWithoutUsageOrReasonAreThoseOfReleaseF66b74d9() {
-        Greeting.Stats stats = new Greeting.Stats(5, 2, 7, true, true, true, false, 9, null);
+        Greeting.Stats stats = new Greeting.Stats(5, 2, 7, true, true, true, false, 9, null, false);
         assertThat(copy(PlacementWire.GREETING.requests(), new Greeting(stats, 4, null)))
                 .isEqualTo("030502070101010000000000000000090400");
         assertThat(copy(PlacementWire.OPERATORS.requests(), transfer(Operator.Reason.UNSTATED)))
@@ -66,7 +66,7 @@ class UsageTest {
     @Test
     void usageAndReasonsSurviveTheWire() {
         Usage full = new Usage(-3, 64, 1, 2, 3, 4, 5, true, false, 6, 7, 8, true);
-        Greeting.Stats stats = new Greeting.Stats(5, 2, 7, true, true, true, false, 9, full);
+        Greeting.Stats stats = new Greeting.Stats(5, 2, 7, true, true, true, false, 9, full, true);
         assertThat(copy(PlacementWire.GREETING.requests(), new Greeting(stats, 4, null)))
                 .startsWith("04");
         for (Operator.Reason reason : Operator.Reason.values()) {

@@ -83,6 +83,25 @@ final class FullDiskSimTest extends SqlOnNodes {
     }
 
     @Test
+    void aLeaderWithRoomRefusesWhatNoFollowerCanStore() throws IOException {
+        run(1, "ALTER TABLE t TRANSFER LEADER TO 2");
+        fill(Cluster.NODES);
+        List<NodeId> followers = List.of(Cluster.NODES.getFirst(), Cluster.NODES.getLast());
+        while (followers.stream().anyMatch(node -> disk(node).exists("reserve"))) {
+            fill(followers);
+        }
+        fill(followers);
+        for (int gateway = 1; gateway <= 3; gateway++) {
+            assertThat(sql(gateway, "DROP TABLE old")).startsWith(FULL);
+            assertThat(sql(gateway, "INSERT INTO old SELECT 'b' FROM generate_series(1, 5000)"))
+                    .startsWith(FULL);
+            assertThat(sql(gateway, "SELECT count(*) FROM t")).isEqualTo("100");
+        }
+        relieve(Cluster.NODES);
+        run(1, INSERT, "DROP TABLE old");
+    }
+
+    @Test
     void oneFullNodeFallsBehindAndLearnsOfADrop() throws IOException {
         NodeId full = Cluster.NODES.getFirst();
         fill(List.of(full));
