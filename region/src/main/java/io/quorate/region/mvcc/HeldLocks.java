@@ -42,8 +42,12 @@ public final class HeldLocks {
     /// The locks that a key has here from now on.
     public record Change(ByteSlice key, List<LockRecord> locks) {}
 
+    public boolean isShut() {
+        return shutUntilNanos - clock.getAsLong() > 0;
+    }
+
     public boolean hasRoomFor(int keys) {
-        return shutUntilNanos - clock.getAsLong() <= 0 && locks.size() + keys <= KEYS_MAX;
+        return !isShut() && locks.size() + keys <= KEYS_MAX;
     }
 
     /// Whether a lock is short enough to be kept here.

@@ -17,6 +17,7 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
@@ -69,6 +70,9 @@ final class WritePipeline {
     private final LockWaiters waiters;
     private final Latches latches;
     private final DeletionScans deletions;
+
+    /// The epoch at which locks were last [stored][#storeLocks].
+    private volatile @Nullable RegionEpoch endingEpoch;
 
     WritePipeline(
             ReplicaContext context,
@@ -149,8 +153,9 @@ final class WritePipeline {
         if (term == null) {
             return;
         }
-        term.held().shutFor(SHUT_NANOS);
         RegionDescriptor region = machine.descriptor();
+        endingEpoch = region.epoch();
+        term.held().shutFor(SHUT_NANOS);
         RegionHeader header = new RegionHeader(region.id(), region.epoch());
         List<LockInfo> rest = term.held().in(KeyRange.ALL, _ -> true);
         while (!rest.isEmpty()) {
@@ -416,7 +421,10 @@ final class WritePipeline {
         /// The answer to what was proposed. Where the early one cannot be given, the fate decides.
         private RegionReply replyTo(Decision.Proposed proposed) {
             Judged judged = proposed.judged();
-            if (judged.command().earlyAnswerAsOf() != null) {
+            // An entry that follows a split or a merge in the log is void.
+            boolean mayBeVoid =
+                    header.epoch().equals(endingEpoch) && proposed.term().held().isShut();
+            if (judged.command().earlyAnswerAsOf() != null && !mayBeVoid) {
                 RegionReply early = confirmed(judged.outcome().reply(), proposed.term());
                 if (early instanceof RegionReply.Answer) {
                     return early;

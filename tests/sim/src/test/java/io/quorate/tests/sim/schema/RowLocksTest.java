@@ -122,6 +122,20 @@ class RowLocksTest {
     }
 
     @Test
+    void locksThatAreTakenDuringASplitAreKept() {
+        b.run("INSERT INTO job SELECT generate_series(41, 1000)");
+        int locked = 1;
+        for (int boundary = 990; boundary > 985; boundary--) {
+            Promise<String> split = b.start("ALTER TABLE job SPLIT AT (" + boundary + ")");
+            while (!split.isDone()) {
+                a.run("SELECT * FROM job WHERE id = " + ++locked + " FOR UPDATE");
+            }
+        }
+        assertThat(b.query(NEXT_JOB)).isEqualTo(String.valueOf(locked + 1));
+        a.run("COMMIT");
+    }
+
+    @Test
     void aLostLockThatNobodyUsedIsHarmless() {
         cluster.machine(3).kill();
         b.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM job");
