@@ -136,6 +136,7 @@ final class TransactionEnd {
                 needsFresh && !regionDraws ? services.oracle().next() : latestForUpdate(),
                 regionDraws,
                 held != null,
+                options.autocommit(),
                 batchLimit(written),
                 limit,
                 locks.timeoutMillis(),

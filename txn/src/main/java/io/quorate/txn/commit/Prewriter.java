@@ -72,7 +72,8 @@ final class Prewriter {
                         detector,
                         plan.start(),
                         plan.lockTimeoutMillis(),
-                        !onePhase || plan.locked())) {
+                        !onePhase || plan.locked(),
+                        plan.restartable())) {
             Waiting waiting = new Waiting(wait);
             while (!givenUp) {
                 PrewriteResult result = tryOnce(mutations, onePhase, protocol, waiting);

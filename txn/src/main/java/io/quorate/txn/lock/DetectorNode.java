@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A node's part in deadlock detection: it reports its waiters to the host, and is the host while it leads the
@@ -52,17 +53,36 @@ public final class DetectorNode implements WaitGraph {
 
     /// Reports that a transaction waits for the holders of a row lock, for `ttlMillis` unless repeated. If it has to
     /// give up, returns the transactions of the cycle, beginning with its own; otherwise nothing.
-    List<Timestamp> waits(Timestamp transaction, List<Timestamp> holders, long ttlMillis) {
+    ///
+    /// @param yields whether it counts as younger than every transaction
+    List<Timestamp> waits(
+            Timestamp transaction, boolean yields, List<Timestamp> holders, long ttlMillis) {
         RowWait before = rowWaits.get(transaction);
-        Waiter waiter = before == null ? waiterOf.apply(transaction) : before.waiter();
+        Waiter waiter = before == null ? identify(transaction, yields) : before.waiter();
         rowWaits.put(transaction, new RowWait(waiter, List.copyOf(holders)));
         List<Blocker> blockers = holders.stream().<Blocker>map(Blocker.RowHolder::new).toList();
         if (waits(waiter, blockers, ttlMillis) instanceof Verdict.Deadlock(List<Waiter> cycle)) {
             rowWaits.remove(transaction);
             recentUntilNanos = env.clock().nanos() + RECENT_NANOS;
-            return cycle.stream().flatMap(each -> each.transactions().stream().limit(1)).toList();
+            return cycle.stream()
+                    .flatMap(each ->
+                            each.transactions().stream()
+                                    .filter(start -> !start.equals(Timestamp.MAX))
+                                    .limit(1))
+                    .toList();
         }
         return List.of();
+    }
+
+    /// A waiter's age is its first timestamp, so one that yields begins with the largest. Detectors of 0.2.0 understand that too.
+    private Waiter identify(Timestamp transaction, boolean yields) {
+        Waiter waiter = waiterOf.apply(transaction);
+        return yields
+                ? new Waiter(
+                        waiter.session(),
+                        Stream.concat(Stream.of(Timestamp.MAX), waiter.transactions().stream())
+                                .toList())
+                : waiter;
     }
 
     /// Reporting every short wait costs two calls, which only a workload with deadlocks gets back.

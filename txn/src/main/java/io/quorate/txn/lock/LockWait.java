@@ -38,6 +38,7 @@ public final class LockWait implements AutoCloseable {
     private final Timestamp waiter;
     private final long timeoutMillis;
     private final boolean holdsLocks;
+    private final boolean yields;
     private long startedNanos;
     private boolean started;
     private @Nullable Timestamp holder;
@@ -45,13 +46,16 @@ public final class LockWait implements AutoCloseable {
     private boolean registered;
 
     /// @param holdsLocks whether the waiter may have row locks that others wait for
+    /// @param yields whether it is the victim of any deadlock that it is part of, whatever its age
     public LockWait(
             Env env,
             DetectorNode detector,
             Timestamp waiter,
             long timeoutMillis,
-            boolean holdsLocks) {
+            boolean holdsLocks,
+            boolean yields) {
         this.holdsLocks = holdsLocks;
+        this.yields = yields;
         this.env = env;
         this.detector = detector;
         this.waiter = waiter;
@@ -94,7 +98,7 @@ public final class LockWait implements AutoCloseable {
         }
         if (isEager || !isFirst) {
             registered = true;
-            List<Timestamp> circle = detector.waits(waiter, lock.holders(), EDGE_MILLIS);
+            List<Timestamp> circle = detector.waits(waiter, yields, lock.holders(), EDGE_MILLIS);
             if (!circle.isEmpty()) {
                 registered = false;
                 throw deadlock(circle);

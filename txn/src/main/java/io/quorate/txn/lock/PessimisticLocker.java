@@ -49,7 +49,8 @@ public final class PessimisticLocker {
                         detector,
                         request.waiter(),
                         request.timeoutMillis(),
-                        !table.isEmpty() || keys.size() > 1)) {
+                        !table.isEmpty() || keys.size() > 1,
+                        false)) {
             return new LockAcquisition(calls, resolver, keepAlive, table, request, wait).run(keys);
         }
     }
