@@ -54,6 +54,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -320,9 +321,12 @@ public final class DefinitionBinder {
     }
 
     /// Whether two stored expressions compute the same over the table's row, also if only one spells out a cast.
-    public boolean areSame(String first, String second, TableDescriptor table) {
-        return first.equals(second)
-                || (!UnboundText.isMarked(first)
+    /// Null stands for no expression.
+    public boolean areSame(@Nullable String first, @Nullable String second, TableDescriptor table) {
+        return Objects.equals(first, second)
+                || (first != null
+                        && second != null
+                        && !UnboundText.isMarked(first)
                         && !UnboundText.isMarked(second)
                         && resolve(Parser.parseExpression(first), table, new Resolution())
                                 .equals(

@@ -11,6 +11,7 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -23,7 +24,12 @@ import org.jspecify.annotations.Nullable;
 /// The expression must be [without BETWEEN][Normalizer#withoutBetween], which uses one operand twice.
 public final class ImplicitCasts {
     private static final List<SqlType> TAKE_DOMAINS =
-            List.of(SqlType.ANY, SqlType.ANYELEMENT, SqlType.ANYNONARRAY);
+            List.of(SqlType.ANY, SqlType.ANYELEMENT, SqlType.ANYNONARRAY, SqlType.ANYARRAY);
+    private static final List<SqlType> TAKE_COMMON_TYPE =
+            List.of(
+                    SqlType.ANYCOMPATIBLE,
+                    SqlType.ANYCOMPATIBLENONARRAY,
+                    SqlType.ANYCOMPATIBLEARRAY);
 
     private final Function<Callee, List<SqlType>> declaredTypes;
     private final Set<Expr> polymorphicArguments =
@@ -65,14 +71,37 @@ public final class ImplicitCasts {
         if (value instanceof Expr.Cast cast && !cast.explicit()) {
             boundCasts.put(cast.operand(), cast.type());
         }
-        List<SqlType> declared =
-                value instanceof Expr.Call call ? declaredTypes.apply(call.callee()) : List.of();
-        for (int i = 0; !declared.isEmpty() && i < value.children().size(); i++) {
-            if (TAKE_DOMAINS.contains(declared.get(Math.min(i, declared.size() - 1)))) {
-                polymorphicArguments.add(value.children().get(i));
-            }
+        if (value instanceof Expr.Call call) {
+            collectPolymorphic(call.children(), declaredTypes.apply(call.callee()));
         }
         value.children().forEach(this::collectBound);
+    }
+
+    /// Finds the arguments that keep their domain. Those of a common type keep it only if they all have it.
+    private void collectPolymorphic(List<Expr> arguments, List<SqlType> declared) {
+        List<Expr> ofCommonType = new ArrayList<>();
+        for (int i = 0; !declared.isEmpty() && i < arguments.size(); i++) {
+            SqlType type = declared.get(Math.min(i, declared.size() - 1));
+            Expr argument = arguments.get(i);
+            // Variadic arguments are bound as one array.
+            List<Expr> values =
+                    argument instanceof Expr.ArrayOf ? argument.children() : List.of(argument);
+            if (TAKE_DOMAINS.contains(type)) {
+                polymorphicArguments.addAll(values);
+            } else if (TAKE_COMMON_TYPE.contains(type)) {
+                ofCommonType.addAll(values);
+            }
+        }
+        if (ofCommonType.stream().map(this::domainOf).distinct().count() == 1) {
+            polymorphicArguments.addAll(ofCommonType);
+        }
+    }
+
+    /// 0 unless the value is a column of a domain.
+    private long domainOf(Expr value) {
+        return value instanceof Expr.ColumnRef column && column.slot() < table.columns().size()
+                ? table.columns().get(column.slot()).domain()
+                : 0;
     }
 
     private Node collect(Node parent) {

@@ -15,7 +15,6 @@ import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.type.collation.Collation;
-import java.util.Objects;
 
 /// What PostgreSQL requires of a table and its parent.
 final class ParentRules {
@@ -131,6 +130,7 @@ final class ParentRules {
                                 .formatted(column.name()));
             }
         }
+        parent.visibleColumns().forEach(column -> requireSameGeneration(column, child, binder));
         for (CheckDescriptor check : Hierarchy.inheritableChecks(parent)) {
             CheckDescriptor own = InheritedParts.checkNamed(check.name(), child);
             if (own != null && !binder.areSame(own.expressionSql(), check.expressionSql(), child)) {
@@ -165,7 +165,15 @@ final class ParentRules {
                     "column \"%s\" in child table must be a generated column"
                             .formatted(column.name()));
         }
-        if (column.isGenerated() && !Objects.equals(column.defaultSql(), own.defaultSql())) {
+    }
+
+    /// The child must have all the parent's columns by now, which the expression may read.
+    static void requireSameGeneration(
+            ColumnDescriptor column, TableDescriptor child, DefinitionBinder binder) {
+        ColumnDescriptor own = child.column(column.name());
+        if (column.isGenerated()
+                && own != null
+                && !binder.areSame(column.defaultSql(), own.defaultSql(), child)) {
             throw unlike(
                     "column \"%s\" in child table has a conflicting generation expression"
                             .formatted(column.name()));

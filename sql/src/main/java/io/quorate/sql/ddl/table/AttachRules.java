@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Whether a table can become a partition. A partition shares the columns and constraints of the table that holds
 /// its rows, so what only the attached table has would be lost, and is refused.
@@ -83,6 +84,7 @@ final class AttachRules {
             }
         }
         parent.visibleColumns().forEach(this::requireColumn);
+        parent.visibleColumns().forEach(this::requireSameGeneration);
         for (CheckDescriptor check : parent.checks()) {
             if (!hasCheck(table, check)) {
                 throw unlike("child table is missing constraint \"" + check.name() + "\"");
@@ -108,10 +110,14 @@ final class AttachRules {
         if (column.isGenerated() && !own.isGenerated()) {
             throw unlike("column \"" + name + "\" in child table must be a generated column");
         }
-        if (column.isGenerated() && !Objects.equals(column.defaultSql(), own.defaultSql())) {
+    }
+
+    private void requireSameGeneration(ColumnDescriptor column) {
+        ColumnDescriptor own = ColumnChanges.columnOf(table, column.name());
+        if (column.isGenerated() && !areSame(column.defaultSql(), own.defaultSql())) {
             throw unlike(
                     "column \""
-                            + name
+                            + column.name()
                             + "\" in child table has a conflicting generation expression");
         }
     }
@@ -172,7 +178,7 @@ final class AttachRules {
                     "Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION first.");
         }
         if (own.defaultSql() != null
-                && !own.defaultSql().equals(column.defaultSql())
+                && !areSame(own.defaultSql(), column.defaultSql())
                 && !isSerialDefault(column)) {
             throw wouldLose("the default" + of, table, ADD_TO_PARENT);
         }
@@ -287,9 +293,16 @@ final class AttachRules {
                 .withHint(hint);
     }
 
-    private static boolean hasCheck(TableDescriptor table, CheckDescriptor check) {
-        return table.checks().stream()
-                .anyMatch(each -> each.expressionSql().equals(check.expressionSql()));
+    private boolean hasCheck(TableDescriptor owner, CheckDescriptor check) {
+        return owner.checks().stream()
+                        .anyMatch(each -> each.expressionSql().equals(check.expressionSql()))
+                || owner.checks().stream()
+                        .anyMatch(each -> areSame(each.expressionSql(), check.expressionSql()));
+    }
+
+    /// Both tables have the same columns by now.
+    private boolean areSame(@Nullable String first, @Nullable String second) {
+        return session.definitions().areSame(first, second, table);
     }
 
     private static List<Object> definition(ForeignKeyDescriptor key, TableDescriptor table) {

@@ -316,7 +316,7 @@ public final class TableBuilder {
             }
             if (first.defaultSql() != null
                     && column.defaultSql() != null
-                    && !first.defaultSql().equals(column.defaultSql())) {
+                    && !isSameInParent(first.defaultSql(), column.defaultSql(), parent)) {
                 conflicting.add(column.name());
             }
             columns.set(
@@ -327,6 +327,18 @@ public final class TableBuilder {
                                             ? column.defaultSql()
                                             : first.defaultSql()));
         }
+    }
+
+    /// An earlier parent's expression differs if it reads a column that this parent lacks or has with another type.
+    private boolean isSameInParent(String earlier, String own, TableDescriptor parent) {
+        for (ColumnDescriptor column : columns) {
+            ColumnDescriptor inParent = parent.column(column.name());
+            if ((inParent == null || !inParent.hasTypeOf(column))
+                    && StoredExpressions.namesColumn(earlier, column.name())) {
+                return false;
+            }
+        }
+        return session.definitions().areSame(earlier, own, parent);
     }
 
     private void requireSameType(ColumnDescriptor first, ColumnDescriptor second, String noun) {
