@@ -52,6 +52,44 @@ public record Column(RelNode node, int slot) {
         return null;
     }
 
+    /// The most distinct values that it can have: no more than the rows of any node that it passes through, or that a
+    /// column passes through to which an inner join equates it.
+    double distinctMax() {
+        double max = fewestRows();
+        for (Column column = this; column != null; column = column.source(false)) {
+            for (Expr conjunct : column.innerJoinConjuncts()) {
+                Equality equality = Equality.of(conjunct);
+                Equality mirrored = equality == null ? null : equality.mirrored();
+                if (equality != null
+                        && mirrored != null
+                        && (equality.slot() == column.slot || mirrored.slot() == column.slot)) {
+                    int other = equality.slot() == column.slot ? mirrored.slot() : equality.slot();
+                    max = Math.min(max, ofInputs(column.node, other).fewestRows());
+                }
+            }
+        }
+        return max;
+    }
+
+    private double fewestRows() {
+        double rows = Double.POSITIVE_INFINITY;
+        for (Column column = this; column != null; column = column.source(true)) {
+            rows = Math.min(rows, Metadata.rows(column.node));
+        }
+        return rows;
+    }
+
+    private List<Expr> innerJoinConjuncts() {
+        if (node instanceof MultiJoin join) {
+            return join.conjuncts();
+        }
+        return node instanceof Join
+                        && Nodes.operator(node) instanceof Rel.Join join
+                        && join.kind() == JoinKind.INNER
+                ? Exprs.conjuncts(join.condition())
+                : List.of();
+    }
+
     private List<Expr> ownConjuncts() {
         if (node instanceof LogicalScan scan) {
             return scan.read().conjuncts();

@@ -37,14 +37,29 @@ public final class Selectivities {
         return new Origins(slot -> Column.ofInputs(node, slot).origin());
     }
 
-    /// The fraction of row pairs that satisfy conjuncts of a join.
+    /// The fraction of row pairs that satisfy conjuncts of a join. A semi-join or anti-join counts right rows with one key once.
     public static double ofJoin(RelNode join, JoinKind kind, List<Expr> conjuncts) {
         Expr condition =
                 Exprs.and(conjuncts.stream().filter(each -> !isImplied(join, each)).toList());
         Selectivity.Columns columns = ofInputs(join);
         Selectivity selectivity =
                 kind == JoinKind.INNER ? Selectivity.ofJoin(columns) : new Selectivity(columns);
-        return Math.max(JOIN_SELECTIVITY_MIN, selectivity.of(condition));
+        double distinct =
+                kind == JoinKind.SEMI || kind == JoinKind.ANTI
+                        ? distinctFraction(join, condition)
+                        : 1;
+        return Math.max(JOIN_SELECTIVITY_MIN, selectivity.of(condition) * distinct);
+    }
+
+    /// The most keys for each row of the right side, if the condition is one equality of columns; otherwise 1.
+    private static double distinctFraction(RelNode join, Expr condition) {
+        Equality equality = Equality.of(condition);
+        Equality mirrored = equality == null ? null : equality.mirrored();
+        if (equality == null || mirrored == null) {
+            return 1;
+        }
+        Column key = Column.ofInputs(join, Math.max(equality.slot(), mirrored.slot()));
+        return key.distinctMax() / Metadata.rows(key.node());
     }
 
     /// The selectivity between each set of inputs that conjuncts connect. Conjuncts between the same inputs

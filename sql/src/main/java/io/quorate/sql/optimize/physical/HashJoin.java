@@ -68,12 +68,13 @@ record HashJoin(JoinSides sides, List<Key> keys, List<Expr> residual) implements
 
     @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
-        return required.isOrdered() ? null : List.of(required, Requirement.NONE);
+        Requirement outer = sides.ofOuter(required);
+        return outer == null || outer.isOrdered() ? null : List.of(outer, Requirement.NONE);
     }
 
     @Override
     public Cost cost(Requirement required) {
-        double outerRows = Metadata.rows(sides.outer()) * required.fraction();
+        double outerRows = sides.outerRows(required);
         double innerRows = Metadata.rows(sides.inner());
         Cost cost =
                 keys.isEmpty()

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.plan.PlanNode;
@@ -71,7 +72,20 @@ record JoinSides(
                 return null;
             }
         }
-        return required.mapKeys(key -> Exprs.shift(key, -first));
+        return new Requirement(required.order(), outerFraction(required))
+                .mapKeys(key -> Exprs.shift(key, -first));
+    }
+
+    /// How many outer rows are read before the requirement is met.
+    double outerRows(Requirement required) {
+        return Metadata.rows(outer) * outerFraction(required);
+    }
+
+    /// Later joins may multiply the rows, so that a LIMIT needs less than one. The first of n still lies 1/(n + 1) into the input.
+    private double outerFraction(Requirement required) {
+        return required.fraction() == 1
+                ? 1
+                : Math.max(required.fraction(), 1 / (Metadata.rows(node) + 1));
     }
 
     /// @param outerColumns where the outer side's columns are in the plan's rows, and likewise the inner side's

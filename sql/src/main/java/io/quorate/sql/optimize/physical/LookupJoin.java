@@ -29,7 +29,7 @@ record LookupJoin(JoinSides sides, Lookup lookup) implements PhysicalOperator {
 
     @Override
     public List<RelNode> inputs(Requirement required) {
-        return Stream.concat(inputs().stream(), lookup.inputs(outerRows(required)).stream())
+        return Stream.concat(inputs().stream(), lookup.inputs(sides.outerRows(required)).stream())
                 .toList();
     }
 
@@ -39,18 +39,14 @@ record LookupJoin(JoinSides sides, Lookup lookup) implements PhysicalOperator {
         if (outer == null) {
             return null;
         }
-        return lookup.inputs(outerRows(required)).isEmpty()
+        return lookup.inputs(sides.outerRows(required)).isEmpty()
                 ? List.of(outer)
                 : List.of(outer, Requirement.NONE);
     }
 
     @Override
     public Cost cost(Requirement required) {
-        return lookup.cost(outerRows(required));
-    }
-
-    private double outerRows(Requirement required) {
-        return Metadata.rows(sides.outer()) * required.fraction();
+        return lookup.cost(sides.outerRows(required));
     }
 
     @Override

@@ -104,8 +104,7 @@ record MergeJoin(HashJoin join) implements PhysicalOperator {
     public Cost cost(Requirement required) {
         return required.isOrdered()
                 ? CostModel.mergeJoin(
-                        Metadata.rows(join.sides().outer()) * required.fraction(),
-                        Metadata.rows(join.sides().inner()))
+                        join.sides().outerRows(required), Metadata.rows(join.sides().inner()))
                 : Cost.INFINITE;
     }
 

@@ -42,10 +42,18 @@ public final class GroupCount {
         }
         GroupCount count = new GroupCount(columns);
         keys.forEach(count::add);
+        double ofOneTable = 1;
         for (List<AnalyzedColumn> table : count.tables) {
-            count.addTable(table, fractionScanned.applyAsDouble(table.getFirst()));
+            double tableRows = Math.max(1, table.getFirst().ofTable().rows());
+            double values = valuesOf(table, tableRows);
+            double fraction = Math.min(1, fractionScanned.applyAsDouble(table.getFirst()));
+            count.combinations *= sampled(values, tableRows, fraction);
+            ofOneTable =
+                    Math.max(
+                            ofOneTable,
+                            sampled(values, tableRows, Math.min(fraction, rows / tableRows)));
         }
-        double groups = seen(count.combinations, rows);
+        double groups = Math.max(Math.min(ofOneTable, rows), seen(count.combinations, rows));
         return Math.max(1, count.isKnown ? groups : Math.min(groups, rows / GROUP_ROWS));
     }
 
@@ -55,7 +63,7 @@ public final class GroupCount {
     /// @param rows that are grouped, of those of the table
     public static double inParts(double groups, double rows, double tableRows) {
         double parts = requests(tableRows);
-        return Math.max(1, Math.min(rows, parts * seen(groups, rows / parts)));
+        return Math.max(1, Math.min(rows, parts * sampled(groups, rows, 1 / parts)));
     }
 
     /// How many requests it takes to have regions read a table.
@@ -96,16 +104,21 @@ public final class GroupCount {
     }
 
     /// There are no more combinations than rows in the table, and as many where a key is among the columns.
-    private void addTable(List<AnalyzedColumn> keys, double fractionScanned) {
-        AnalyzedColumn first = keys.getFirst();
-        double rows = Math.max(1, first.ofTable().rows());
+    private static double valuesOf(List<AnalyzedColumn> keys, double tableRows) {
+        if (AnalyzedColumn.areUnique(
+                keys.getFirst().table(), keys.stream().map(AnalyzedColumn::columnId).toList())) {
+            return tableRows;
+        }
         double values = 1;
         for (AnalyzedColumn key : keys) {
             values *= Math.max(1, key.statistics().distinct());
         }
-        boolean isUnique =
-                AnalyzedColumn.areUnique(
-                        first.table(), keys.stream().map(AnalyzedColumn::columnId).toList());
-        combinations *= seen(isUnique ? rows : Math.min(rows, values), rows * fractionScanned);
+        values = Math.min(tableRows, values);
+        return keys.size() == 1 ? values : seen(values, tableRows);
+    }
+
+    /// How many of a table's values a fraction of its rows has. Unlike in [#seen], no row is drawn twice.
+    private static double sampled(double values, double tableRows, double fraction) {
+        return Math.max(1, values * (1 - Math.pow(1 - fraction, tableRows / values)));
     }
 }
