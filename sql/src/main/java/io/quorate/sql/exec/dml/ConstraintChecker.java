@@ -409,7 +409,6 @@ public final class ConstraintChecker {
                 wanted.putIfAbsent(rows.prefix(next.index(), values(next.row(), positions)), next);
             }
             Cancellation.check();
-            transaction.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
             wanted.forEach((key, each) -> {
                 List<ByteSlice> entries = firstTwo(KeyRange.prefix(key), transaction);
                 if (!entries.isEmpty()) {
@@ -419,6 +418,8 @@ public final class ConstraintChecker {
                     throw duplicate(each, frame);
                 }
             });
+            // Last, because the transaction awaited above may check the same values.
+            transaction.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
         }
     }
 
