@@ -30,11 +30,15 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     /// How often a change of one row is tried without locks. A change of several has one try.
     private static final int OPTIMISTIC_TRIES = 2;
 
+    /// How often it runs again as a deadlock's victim. A cycle through a lock of its session comes back each time.
+    private static final int DEADLOCK_RETRIES = 2;
+
     private final StatementRunner runner;
     private final TransactionState transactions;
     private final RowStatement statement;
     private boolean standsAlone;
     private int failedTransactions;
+    private int deadlocks;
 
     /// Runs in the current transaction that met a newer row.
     private int restarts;
@@ -150,8 +154,12 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             return false;
         }
         transactions.abandonAlone();
-        if ((error.code() != ErrorCode.NEWER_ROW && error.code() != ErrorCode.SERIALIZATION_FAILURE)
-                || ++failedTransactions >= TRANSACTIONS_MAX) {
+        boolean isConflict =
+                error.code() == ErrorCode.NEWER_ROW
+                        || error.code() == ErrorCode.SERIALIZATION_FAILURE
+                        || (error.code() == ErrorCode.DEADLOCK_DETECTED
+                                && ++deadlocks <= DEADLOCK_RETRIES);
+        if (!isConflict || ++failedTransactions >= TRANSACTIONS_MAX) {
             return false;
         }
         CompiledPlan plan = statement.lastPlan();
