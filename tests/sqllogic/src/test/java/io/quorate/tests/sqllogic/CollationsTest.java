@@ -63,6 +63,8 @@ final class CollationsTest {
                                 QuorateSql.DATABASE)) {
             String tables = tables();
             run(postgres, tables);
+            // PostgreSQL 15 can prune the default partition wrongly, as for min() with an IN list.
+            run(postgres, "SET enable_partition_pruning = off");
             run(quorate, tables);
             run(quorate, "ALTER TABLE heap SPLIT AT RANDOM 2 SEED " + SEED);
             run(quorate, "ALTER TABLE indexed SPLIT AT RANDOM 2 SEED " + SEED);
