@@ -13,6 +13,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The expression must be [without BETWEEN][Normalizer#withoutBetween], which uses one operand twice.
 public final class ImplicitCasts {
     private static final List<SqlType> TAKE_DOMAINS =
-            List.of(SqlType.ANY, SqlType.ANYELEMENT, SqlType.ANYNONARRAY, SqlType.ANYARRAY);
+            List.of(SqlType.ANY, SqlType.ANYELEMENT, SqlType.ANYNONARRAY);
     private static final List<SqlType> TAKE_COMMON_TYPE =
             List.of(
                     SqlType.ANYCOMPATIBLE,
@@ -78,21 +79,26 @@ public final class ImplicitCasts {
     }
 
     /// Finds the arguments that keep their domain. Those of a common type keep it only if they all have it.
+    /// A domain over an array loses it where the parameter must be an array.
     private void collectPolymorphic(List<Expr> arguments, List<SqlType> declared) {
         List<Expr> ofCommonType = new ArrayList<>();
+        Set<Long> domains = new HashSet<>();
         for (int i = 0; !declared.isEmpty() && i < arguments.size(); i++) {
             SqlType type = declared.get(Math.min(i, declared.size() - 1));
             Expr argument = arguments.get(i);
             // Variadic arguments are bound as one array.
-            List<Expr> values =
-                    argument instanceof Expr.ArrayOf ? argument.children() : List.of(argument);
-            if (TAKE_DOMAINS.contains(type)) {
+            boolean isList = argument instanceof Expr.ArrayOf;
+            List<Expr> values = isList ? argument.children() : List.of(argument);
+            if (TAKE_DOMAINS.contains(type) || (isList && type.equals(SqlType.ANYARRAY))) {
                 polymorphicArguments.addAll(values);
+            } else if (!isList && type.equals(SqlType.ANYCOMPATIBLEARRAY)) {
+                domains.add(0L);
             } else if (TAKE_COMMON_TYPE.contains(type)) {
                 ofCommonType.addAll(values);
+                values.forEach(value -> domains.add(domainOf(value)));
             }
         }
-        if (ofCommonType.stream().map(this::domainOf).distinct().count() == 1) {
+        if (domains.size() == 1) {
             polymorphicArguments.addAll(ofCommonType);
         }
     }
