@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.type.collation.Collation;
 
@@ -130,7 +131,8 @@ final class ParentRules {
                                 .formatted(column.name()));
             }
         }
-        parent.visibleColumns().forEach(column -> requireSameGeneration(column, child, binder));
+        parent.visibleColumns()
+                .forEach(column -> ColumnChanges.requireSameGeneration(column, child, binder));
         for (CheckDescriptor check : Hierarchy.inheritableChecks(parent)) {
             CheckDescriptor own = InheritedParts.checkNamed(check.name(), child);
             if (own != null && !binder.areSame(own.expressionSql(), check.expressionSql(), child)) {
@@ -163,19 +165,6 @@ final class ParentRules {
         if (column.isGenerated() && !own.isGenerated()) {
             throw unlike(
                     "column \"%s\" in child table must be a generated column"
-                            .formatted(column.name()));
-        }
-    }
-
-    /// The child must have all the parent's columns by now, which the expression may read.
-    static void requireSameGeneration(
-            ColumnDescriptor column, TableDescriptor child, DefinitionBinder binder) {
-        ColumnDescriptor own = child.column(column.name());
-        if (column.isGenerated()
-                && own != null
-                && !binder.areSame(column.defaultSql(), own.defaultSql(), child)) {
-            throw unlike(
-                    "column \"%s\" in child table has a conflicting generation expression"
                             .formatted(column.name()));
         }
     }

@@ -148,7 +148,7 @@ public final class TreeAlterations {
         ColumnDescriptor own = child.column(column.name());
         if (own != null) {
             ParentRules.requireAlike(own, column, child);
-            ParentRules.requireSameGeneration(column, child, session.definitions());
+            ColumnChanges.requireSameGeneration(column, child, session.definitions());
             session.notice(
                     "00000",
                     "merging definition of column \"%s\" for child \"%s\""

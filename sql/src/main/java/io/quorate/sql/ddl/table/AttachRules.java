@@ -84,7 +84,9 @@ final class AttachRules {
             }
         }
         parent.visibleColumns().forEach(this::requireColumn);
-        parent.visibleColumns().forEach(this::requireSameGeneration);
+        for (ColumnDescriptor column : parent.visibleColumns()) {
+            ColumnChanges.requireSameGeneration(column, table, session.definitions());
+        }
         for (CheckDescriptor check : parent.checks()) {
             if (!hasCheck(table, check)) {
                 throw unlike("child table is missing constraint \"" + check.name() + "\"");
@@ -109,16 +111,6 @@ final class AttachRules {
         }
         if (column.isGenerated() && !own.isGenerated()) {
             throw unlike("column \"" + name + "\" in child table must be a generated column");
-        }
-    }
-
-    private void requireSameGeneration(ColumnDescriptor column) {
-        ColumnDescriptor own = ColumnChanges.columnOf(table, column.name());
-        if (column.isGenerated() && !areSame(column.defaultSql(), own.defaultSql())) {
-            throw unlike(
-                    "column \""
-                            + column.name()
-                            + "\" in child table has a conflicting generation expression");
         }
     }
 

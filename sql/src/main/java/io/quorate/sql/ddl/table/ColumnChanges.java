@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
@@ -174,6 +175,20 @@ public final class ColumnChanges {
     private static TableDescriptor takeOver(TableDescriptor found, DdlSession session) {
         session.changes().takeOver(List.of(found));
         return TableChanges.current(session.changes(), found);
+    }
+
+    /// The child must have all the parent's columns by now, which the expression may read.
+    public static void requireSameGeneration(
+            ColumnDescriptor column, TableDescriptor child, DefinitionBinder binder) {
+        ColumnDescriptor own = child.column(column.name());
+        if (column.isGenerated()
+                && own != null
+                && !binder.areSame(column.defaultSql(), own.defaultSql(), child)) {
+            throw new QuorateException(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    "column \"%s\" in child table has a conflicting generation expression"
+                            .formatted(column.name()));
+        }
     }
 
     public static ColumnDescriptor columnOf(TableDescriptor table, String name) {
