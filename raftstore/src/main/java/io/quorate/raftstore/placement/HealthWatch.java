@@ -46,6 +46,11 @@ final class HealthWatch {
     /// Leaves time for the node to ask the leaders.
     private static final long STATE_TIMEOUT_NANOS = 2 * LAG_TIMEOUT_NANOS;
 
+    /// How long a group may be between two leaders before it is reported as unavailable.
+    private static final long ELECTION_WAIT_NANOS = 3_000_000_000L;
+
+    private static final long ELECTION_POLL_NANOS = 50_000_000L;
+
     /// Counting visits every group, so the gauge is refreshed less often than the rest.
     private static final int ROUNDS_PER_COUNT = 10;
 
@@ -97,7 +102,8 @@ final class HealthWatch {
     List<NodeHealth> health() {
         List<NodeStatus> members = nodes.get();
         Map<NodeId, Answer> answers = ask(members, new Question(true), STATE_TIMEOUT_NANOS);
-        Set<GroupId> uncounted = unavailableGroups(answers);
+        boolean canElect = 2 * answers.size() > members.size();
+        Set<GroupId> uncounted = unavailableGroups(answers, canElect ? ELECTION_WAIT_NANOS : 0);
         List<NodeHealth> health = new ArrayList<>();
         for (NodeStatus member : members) {
             Answer answer = answers.get(member.node().id());
@@ -124,14 +130,20 @@ final class HealthWatch {
         return health;
     }
 
-    /// A replica that is starting or cut off knows no leader although there is one, so the other nodes are asked.
-    private Set<GroupId> unavailableGroups(Map<NodeId, Answer> answers) {
+    /// A replica that is starting or cut off knows no leader although there is one, so the other nodes are asked. They are
+    /// asked again for `waitNanos`, because a healthy group has no leader for a moment during a transfer or after a split.
+    private Set<GroupId> unavailableGroups(Map<NodeId, Answer> answers, long waitNanos) {
         Set<GroupId> groups = new TreeSet<>();
         answers.values().forEach(answer -> groups.addAll(answer.leaderless()));
-        if (!groups.isEmpty()) {
+        long deadline = env.clock().nanos() + waitNanos;
+        while (!groups.isEmpty()) {
             List<GroupId> doubted = List.copyOf(groups);
             Parallel.map(env, HealthWire.LED.name(), answers.keySet(), node -> ledBy(node, doubted))
                     .forEach(led -> led.forEach(groups::remove));
+            if (groups.isEmpty() || env.clock().nanos() - deadline >= 0) {
+                break;
+            }
+            env.tasks().sleepNanos(ELECTION_POLL_NANOS);
         }
         return groups;
     }

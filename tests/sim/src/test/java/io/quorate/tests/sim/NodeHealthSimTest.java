@@ -87,6 +87,27 @@ class NodeHealthSimTest extends SqlOnNodes {
         await("they have leaders again", () -> unavailable() == 0);
     }
 
+    @Test
+    void aGroupThatChangesItsLeaderIsAvailable() {
+        run(1, "ALTER TABLE t SPLIT AT (20), (50), (80)");
+        awaitAllLive();
+        for (int turn = 0; turn < 30; turn++) {
+            Cluster.Node node = cluster.node(Cluster.NODES.get(turn % Cluster.NODES.size()));
+            node.env()
+                    .tasks()
+                    .start(
+                            "drain",
+                            () -> {
+                                node.raft().resign(Duration.ofSeconds(5).toNanos());
+                                node.raft().resume();
+                            });
+            for (int check = 0; check < 5; check++) {
+                assertThat(unavailable()).as("turn %d", turn).isZero();
+            }
+            world.runFor(Duration.ofSeconds(2));
+        }
+    }
+
     private int unavailable() {
         return health().stream()
                 .mapToInt(node -> Objects.requireNonNullElse(node.unavailable(), 0))
