@@ -51,6 +51,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// The session locks that the running statement took, once for each time.
     private final List<Hold> ofStatement = new ArrayList<>();
 
+    /// The advisory locks that a statement which may run again has unlocked, once for each time. They stay granted until
+    /// it ends.
+    private final List<Hold> deferredUnlocks = new ArrayList<>();
+
+    /// Where the innermost statement that may run again began; null if none runs.
+    private @Nullable StatementMark restartPoint;
+
     private volatile Timestamp commitLimit = Timestamp.ZERO;
     private long waits;
     private volatile @Nullable Transaction transaction;
@@ -63,11 +70,15 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         SESSION
     }
 
+    /// How many session locks a statement has taken, and how many unlocks it has deferred.
+    public record StatementMark(int locks, int unlocks) {}
+
     private record Key(LockTag tag, TableLockMode mode) {}
 
     private static final class Hold {
         LocalClaim claim;
         int sessionCount;
+        int deferredUnlocks;
         boolean isInTransaction;
 
         Hold(LocalClaim claim) {
@@ -165,10 +176,22 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         if (hold == null || hold.sessionCount == 0) {
             return false;
         }
-        hold.sessionCount--;
-        ofStatement.remove(hold);
+        unlockOnce(hold);
         releaseUnused(List.of(hold));
         return true;
+    }
+
+    private void unlockOnce(Hold hold) {
+        hold.sessionCount--;
+        int taken = ofStatement.lastIndexOf(hold);
+        if (restartPoint != null
+                && taken < restartPoint.locks()
+                && hold.claim.tag() instanceof LockTag.Advisory) {
+            hold.deferredUnlocks++;
+            deferredUnlocks.add(hold);
+        } else if (taken >= 0) {
+            ofStatement.remove(taken);
+        }
     }
 
     /// Undoes all advisory locks of [Scope#SESSION].
@@ -364,19 +387,44 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         ofStatement.clear();
     }
 
-    /// Marks the session locks that the statement has taken so far.
-    public int statementMark() {
-        return ofStatement.size();
+    /// Runs all attempts of a statement that may run again. A discarded run must not cost the session an advisory lock
+    /// that it held before, so such a lock is released only when the outermost such statement ends.
+    public <T> T restartable(Supplier<T> attempts) {
+        StatementMark outer = restartPoint;
+        restartPoint = statementMark();
+        try {
+            return attempts.get();
+        } finally {
+            restartPoint = outer;
+            if (outer == null && !deferredUnlocks.isEmpty()) {
+                List<Hold> unlocked = takeFrom(deferredUnlocks, 0);
+                unlocked.forEach(hold -> hold.deferredUnlocks--);
+                releaseUnused(unlocked.stream().distinct().toList());
+            }
+        }
     }
 
-    /// The statement runs again from a mark, and will take its later session locks again.
-    public void restartStatement(int mark) {
-        List<Hold> later =
-                ofStatement.subList(Math.min(mark, ofStatement.size()), ofStatement.size());
-        later.forEach(hold -> hold.sessionCount--);
-        List<Hold> taken = later.stream().distinct().toList();
+    public StatementMark statementMark() {
+        return new StatementMark(ofStatement.size(), deferredUnlocks.size());
+    }
+
+    /// The statement runs again from a mark, and will repeat its later locks and unlocks.
+    public void restartStatement(StatementMark mark) {
+        for (Hold hold : takeFrom(deferredUnlocks, mark.unlocks())) {
+            hold.deferredUnlocks--;
+            hold.sessionCount++;
+        }
+        List<Hold> taken = takeFrom(ofStatement, mark.locks());
+        taken.forEach(hold -> hold.sessionCount--);
+        releaseUnused(taken.stream().distinct().toList());
+    }
+
+    /// Removes and returns the elements from an index on.
+    private static List<Hold> takeFrom(List<Hold> list, int index) {
+        List<Hold> later = list.subList(Math.min(index, list.size()), list.size());
+        List<Hold> taken = List.copyOf(later);
         later.clear();
-        releaseUnused(taken);
+        return taken;
     }
 
     public void endTransaction() {
@@ -398,15 +446,19 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     private void unlockAll(Predicate<Hold> which) {
         List<Hold> chosen = holds.values().stream().filter(which).toList();
-        chosen.forEach(hold -> hold.sessionCount = 0);
-        ofStatement.removeIf(which);
+        // Newest first, which finds those of the statement at the end of its list.
+        for (Hold hold : chosen.reversed()) {
+            while (hold.sessionCount > 0) {
+                unlockOnce(hold);
+            }
+        }
         releaseUnused(chosen);
     }
 
     private void releaseUnused(List<Hold> candidates) {
         List<LocalClaim> gone = new ArrayList<>(candidates.size());
         for (Hold hold : candidates) {
-            if (hold.sessionCount == 0 && !hold.isInTransaction) {
+            if (hold.sessionCount == 0 && hold.deferredUnlocks == 0 && !hold.isInTransaction) {
                 LocalClaim claim = hold.claim;
                 holds.remove(new Key(claim.tag(), claim.mode()));
                 gone.add(claim);

@@ -437,8 +437,12 @@ public final class StatementRunner {
         }
     }
 
-    /// The one retry loop.
     private <T> T retrying(UndoLog.Scope scope, Attempts<T> attempts) {
+        return transactions.locks().restartable(() -> attemptUntilDone(scope, attempts));
+    }
+
+    /// The one retry loop.
+    private <T> T attemptUntilDone(UndoLog.Scope scope, Attempts<T> attempts) {
         UndoLog.Mark mark = transactions.undo().mark(scope);
         while (true) {
             try {
