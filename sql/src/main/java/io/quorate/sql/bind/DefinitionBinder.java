@@ -320,20 +320,22 @@ public final class DefinitionBinder {
         return builtIn == null ? List.of() : builtIn.argumentTypes();
     }
 
-    /// Whether two stored expressions compute the same over the table's row, also if only one spells out a cast.
-    /// Null stands for no expression.
+    /// Whether two stored expressions compute the same over the table's row, also if only one spells out a cast, or if the
+    /// catalog prints them alike, as it does IN and `= ANY`. Null stands for no expression.
     public boolean areSame(@Nullable String first, @Nullable String second, TableDescriptor table) {
-        return Objects.equals(first, second)
-                || (first != null
-                        && second != null
-                        && !UnboundText.isMarked(first)
-                        && !UnboundText.isMarked(second)
-                        && resolve(Parser.parseExpression(first), table, new Resolution())
-                                .equals(
-                                        resolve(
-                                                Parser.parseExpression(second),
-                                                table,
-                                                new Resolution())));
+        if (Objects.equals(first, second)) {
+            return true;
+        }
+        if (first == null
+                || second == null
+                || UnboundText.isMarked(first)
+                || UnboundText.isMarked(second)) {
+            return false;
+        }
+        Expr bound = resolve(Parser.parseExpression(first), table, new Resolution());
+        return bound.equals(resolve(Parser.parseExpression(second), table, new Resolution()))
+                || AstPrinter.expression(deparse(first, table))
+                        .equals(AstPrinter.expression(deparse(second, table)));
     }
 
     private Expr resolve(Expression stored, TableDescriptor table, Resolution resolution) {

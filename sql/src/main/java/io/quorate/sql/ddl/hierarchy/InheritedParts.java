@@ -21,6 +21,7 @@ import io.quorate.sql.ddl.table.PartitionChanges;
 import io.quorate.sql.ddl.table.TableChanges;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -196,34 +197,54 @@ final class InheritedParts {
     }
 
     /// Whether a partition's index can be its part of the parent's.
-    static boolean serves(
+    boolean serves(
             IndexDescriptor own,
             TableDescriptor partition,
             IndexDescriptor index,
             TableDescriptor parent) {
         return (index.constraint() == null || own.constraint() != null)
-                && definition(own, partition).equals(definition(index, parent));
+                && haveSameEntries(own, partition, index, parent);
     }
 
-    /// Equal for indexes that have the same entries for the same rows.
-    static List<Object> definition(IndexDescriptor index, TableDescriptor table) {
-        Stream<ColumnDescriptor> predicate =
-                table.columns().stream().filter(column -> column.id() == index.predicateId());
+    /// Whether two indexes have the same entries for the same rows.
+    boolean haveSameEntries(
+            IndexDescriptor own,
+            TableDescriptor partition,
+            IndexDescriptor index,
+            TableDescriptor parent) {
+        List<ColumnDescriptor> ownColumns = columnsAndPredicate(own, partition);
+        List<ColumnDescriptor> columns = columnsAndPredicate(index, parent);
+        return properties(own).equals(properties(index))
+                && ownColumns.size() == columns.size()
+                && IntStream.range(0, columns.size())
+                        .allMatch(i -> isSame(ownColumns.get(i), columns.get(i), partition));
+    }
+
+    private static List<Object> properties(IndexDescriptor index) {
         return List.of(
                 index.isDistinct(),
                 index.deferral(),
                 index.isPartial(),
                 index.orders(),
                 index.nullsNotDistinct(),
-                index.attributes().stream().map(IndexAttribute::withoutOptions).toList(),
-                Stream.concat(table.columnsOf(index).stream(), predicate)
-                        .map(column ->
-                                List.of(
-                                        column.isHidden(),
-                                        column.isHidden()
-                                                ? String.valueOf(column.defaultSql())
-                                                : column.name()))
-                        .toList());
+                index.attributes().stream().map(IndexAttribute::withoutOptions).toList());
+    }
+
+    private static List<ColumnDescriptor> columnsAndPredicate(
+            IndexDescriptor index, TableDescriptor table) {
+        Stream<ColumnDescriptor> predicate =
+                table.columns().stream().filter(column -> column.id() == index.predicateId());
+        return Stream.concat(table.columnsOf(index).stream(), predicate).toList();
+    }
+
+    /// An expression or predicate of an index is a hidden column.
+    private boolean isSame(
+            ColumnDescriptor own, ColumnDescriptor other, TableDescriptor partition) {
+        return own.isHidden() == other.isHidden()
+                && (own.isHidden()
+                        ? session.definitions()
+                                .areSame(own.defaultSql(), other.defaultSql(), partition)
+                        : own.name().equals(other.name()));
     }
 
     private void giveForeignKey(

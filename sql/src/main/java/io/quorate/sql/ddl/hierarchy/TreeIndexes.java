@@ -104,15 +104,14 @@ public final class TreeIndexes {
                     "Index \"%s\" is not an index for any partition of table \"%s\"."
                             .formatted(child.index().name(), parent.table().name()));
         }
-        if (!InheritedParts.definition(child.index(), child.table())
-                .equals(InheritedParts.definition(parent.index(), parent.table()))) {
+        if (!parts.haveSameEntries(child.index(), child.table(), parent.index(), parent.table())) {
             throw refused(
                     ErrorCode.INVALID_OBJECT_DEFINITION,
                     parent,
                     child,
                     "The index definitions do not match.");
         }
-        if (!InheritedParts.serves(child.index(), child.table(), parent.index(), parent.table())) {
+        if (!parts.serves(child.index(), child.table(), parent.index(), parent.table())) {
             throw refused(
                     ErrorCode.INVALID_OBJECT_DEFINITION,
                     parent,
