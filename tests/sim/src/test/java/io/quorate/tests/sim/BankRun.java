@@ -20,6 +20,9 @@ final class BankRun implements AutoCloseable {
 
     private static final Duration WHOLE_WITHIN = Duration.ofSeconds(60);
 
+    /// Placement limits its rate: a leader rebuilds four replicas in three rounds of a second.
+    private static final Duration REBUILD_PER_REGION = Duration.ofMillis(750);
+
     private static final FaultPlan LOSING_DISKS =
             new FaultPlan(
                     List.of(
@@ -69,9 +72,10 @@ final class BankRun implements AutoCloseable {
     static int runLosingDisks(long seed, Cluster.Switches switches) {
         try (BankRun run = new BankRun(seed, switches, LOSING_DISKS)) {
             run.loser = new DiskLoser(run.world, run.cluster);
-            run.run();
+            long splits = run.run().splits();
+            Duration limit = WHOLE_WITHIN.plus(REBUILD_PER_REGION.multipliedBy(splits));
             // Asking after every step would take most of the run's time.
-            for (int s = 0; s < WHOLE_WITHIN.toSeconds() && !run.cluster.isWhole(); s++) {
+            for (int s = 0; s < limit.toSeconds() && !run.cluster.isWhole(); s++) {
                 run.world.runFor(Duration.ofSeconds(1));
             }
             assertThat(run.cluster.isWhole())
