@@ -19,6 +19,7 @@ import io.quorate.raftstore.placement.HealthWire.Question;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -46,10 +47,10 @@ final class HealthWatch {
     /// Leaves time for the node to ask the leaders.
     private static final long STATE_TIMEOUT_NANOS = 2 * LAG_TIMEOUT_NANOS;
 
-    /// How long a group may be between two leaders before it is reported as unavailable.
-    private static final long ELECTION_WAIT_NANOS = 3_000_000_000L;
+    /// How long groups must look unavailable before they are reported so.
+    private static final long UNAVAILABLE_AFTER_NANOS = 3_000_000_000L;
 
-    private static final long ELECTION_POLL_NANOS = 50_000_000L;
+    private static final long RECHECK_NANOS = 200_000_000L;
 
     /// Counting visits every group, so the gauge is refreshed less often than the rest.
     private static final int ROUNDS_PER_COUNT = 10;
@@ -98,12 +99,30 @@ final class HealthWatch {
         env.network().serve(HealthWire.LED, (_, groups) -> ledHere(groups));
     }
 
-    /// Asks every member whose heartbeats arrive, so that one that has just exited shows at once.
+    /// While a majority answers, unavailable groups are checked again: a healthy group has no leader for a moment during
+    /// a transfer or after a split, and this node may be a heartbeat away from seeing its leader as live.
     List<NodeHealth> health() {
+        long deadline = env.clock().nanos() + UNAVAILABLE_AFTER_NANOS;
+        List<NodeHealth> health = askMembers();
+        while (mayBeTransient(health) && env.clock().nanos() - deadline < 0) {
+            env.tasks().sleepNanos(RECHECK_NANOS);
+            health = askMembers();
+        }
+        return health;
+    }
+
+    private static boolean mayBeTransient(List<NodeHealth> health) {
+        long answering = health.stream().filter(node -> node.state().isAnswering()).count();
+        return 2 * answering > health.size()
+                && health.stream()
+                        .anyMatch(node -> Objects.requireNonNullElse(node.unavailable(), 0) > 0);
+    }
+
+    /// Asks every member whose heartbeats arrive, so that one that has just exited shows at once.
+    private List<NodeHealth> askMembers() {
         List<NodeStatus> members = nodes.get();
         Map<NodeId, Answer> answers = ask(members, new Question(true), STATE_TIMEOUT_NANOS);
-        boolean canElect = 2 * answers.size() > members.size();
-        Set<GroupId> uncounted = unavailableGroups(answers, canElect ? ELECTION_WAIT_NANOS : 0);
+        Set<GroupId> uncounted = unavailableGroups(answers);
         List<NodeHealth> health = new ArrayList<>();
         for (NodeStatus member : members) {
             Answer answer = answers.get(member.node().id());
@@ -130,20 +149,14 @@ final class HealthWatch {
         return health;
     }
 
-    /// A replica that is starting or cut off knows no leader although there is one, so the other nodes are asked. They are
-    /// asked again for `waitNanos`, because a healthy group has no leader for a moment during a transfer or after a split.
-    private Set<GroupId> unavailableGroups(Map<NodeId, Answer> answers, long waitNanos) {
+    /// A replica that is starting or cut off knows no leader although there is one, so the other nodes are asked.
+    private Set<GroupId> unavailableGroups(Map<NodeId, Answer> answers) {
         Set<GroupId> groups = new TreeSet<>();
         answers.values().forEach(answer -> groups.addAll(answer.leaderless()));
-        long deadline = env.clock().nanos() + waitNanos;
-        while (!groups.isEmpty()) {
+        if (!groups.isEmpty()) {
             List<GroupId> doubted = List.copyOf(groups);
             Parallel.map(env, HealthWire.LED.name(), answers.keySet(), node -> ledBy(node, doubted))
                     .forEach(led -> led.forEach(groups::remove));
-            if (groups.isEmpty() || env.clock().nanos() - deadline >= 0) {
-                break;
-            }
-            env.tasks().sleepNanos(ELECTION_POLL_NANOS);
         }
         return groups;
     }

@@ -108,6 +108,17 @@ class NodeHealthSimTest extends SqlOnNodes {
         }
     }
 
+    @Test
+    void aGroupIsAvailableBeforeItsLeadersFirstHeartbeatArrives() {
+        run(1, "ALTER TABLE t TRANSFER LEADER TO 3");
+        awaitAllLive();
+        world.network().partition(List.of(FIRST), List.of(THIRD));
+        world.runFor(Duration.ofSeconds(10));
+        world.network().heal();
+
+        assertThat(unavailable()).isZero();
+    }
+
     private int unavailable() {
         return health().stream()
                 .mapToInt(node -> Objects.requireNonNullElse(node.unavailable(), 0))

@@ -81,7 +81,7 @@ final class DrainTest {
             assertThat(open.isValid(0)).isTrue();
 
             Result status = quorate(2, "status", "--json", "--check");
-            assertThat(status.status()).isEqualTo(3);
+            assertThat(status.status()).as(status.output()).isEqualTo(3);
             assertThat(status.output())
                     .contains("\"health\" : \"degraded\"", "\"liveness\" : \"draining\"")
                     .containsPattern("\"memory_bytes\" : [1-9]")
