@@ -36,7 +36,7 @@ final class NodeWatch {
     private final Supplier<Greeting.Stats> own;
     private final ConcurrentSkipListMap<NodeId, Other> others = new ConcurrentSkipListMap<>();
 
-    /// One other node. The counts are written by the one thread that is asking it.
+    /// One other node. After the first contact, only the thread that is asking it writes the counts.
     private static final class Other {
         private final AtomicBoolean isAsked = new AtomicBoolean();
         private volatile boolean wasHeard;
@@ -123,7 +123,14 @@ final class NodeWatch {
     }
 
     private Greeting answer(NodeId from, Greeting greeting) {
-        take(other(from), greeting);
+        Other other = other(from);
+        take(other, greeting);
+        if (!other.wasHeard) {
+            // It started later than this node. Waiting for the next round would show it as
+            // unreachable meanwhile.
+            other.silentMillis = 0;
+            other.wasHeard = true;
+        }
         return greeting(greeting.revision());
     }
 

@@ -3,6 +3,7 @@ package io.quorate.tests.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
 import io.quorate.region.SplitConfig;
@@ -117,6 +118,31 @@ class NodeHealthSimTest extends SqlOnNodes {
         world.network().heal();
 
         assertThat(unavailable()).isZero();
+    }
+
+    @Test
+    void aNodeThatStartsLaterIsSeenAsSoonAsItSeesTheOthers() {
+        awaitAllLive();
+        world.machine(THIRD).kill();
+        cluster.losePowerAndRestart(FIRST);
+        world.runFor(Duration.ofMillis(10_300));
+        assertThat(sees(FIRST, THIRD)).isFalse();
+
+        world.machine(THIRD).restart();
+        cluster.losePowerAndRestart(THIRD);
+        assertThat(
+                        world.runUntil(
+                                () -> cluster.isOpen() && sees(THIRD, FIRST),
+                                Duration.ofMinutes(1)))
+                .isTrue();
+
+        assertThat(sees(FIRST, THIRD)).isTrue();
+    }
+
+    private boolean sees(NodeId observer, NodeId other) {
+        return cluster.node(observer).raft().nodes().stream()
+                .anyMatch(
+                        node -> node.node().id().equals(other) && node.liveness() == Liveness.LIVE);
     }
 
     private int unavailable() {
