@@ -111,9 +111,12 @@ final class HealthWatch {
         return health;
     }
 
+    /// A node that was asked and did not answer has really failed, and asking again would wait for it again.
     private static boolean mayBeTransient(List<NodeHealth> health) {
         long answering = health.stream().filter(node -> node.state().isAnswering()).count();
         return 2 * answering > health.size()
+                && health.stream()
+                        .noneMatch(node -> isAsked(node.status()) && !node.state().isAnswering())
                 && health.stream()
                         .anyMatch(node -> Objects.requireNonNullElse(node.unavailable(), 0) > 0);
     }
