@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.CollatedValue;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.ExpressionBinder;
@@ -58,6 +59,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Converts definitions to their stored form and back, under one session's schema, search path and
@@ -320,22 +322,36 @@ public final class DefinitionBinder {
         return builtIn == null ? List.of() : builtIn.argumentTypes();
     }
 
-    /// Whether two stored expressions compute the same over the table's row, also if only one spells out a cast, or if the
-    /// catalog prints them alike, as it does IN and `= ANY`. Null stands for no expression.
+    /// Whether two stored expressions compute the same over the table's row, also if only one spells out a cast, or has
+    /// `= ANY` for IN as in a dump. Null stands for no expression.
     public boolean areSame(@Nullable String first, @Nullable String second, TableDescriptor table) {
-        if (Objects.equals(first, second)) {
-            return true;
+        return Objects.equals(first, second)
+                || (first != null
+                        && second != null
+                        && !UnboundText.isMarked(first)
+                        && !UnboundText.isMarked(second)
+                        && normalForm(first, table).equals(normalForm(second, table)));
+    }
+
+    private Expr normalForm(String stored, TableDescriptor table) {
+        return Exprs.rewrite(
+                resolve(Parser.parseExpression(stored), table, new Resolution()),
+                DefinitionBinder::arrayAsList);
+    }
+
+    /// ANY or ALL over `ARRAY[…]` as a list. It is only compared, so its operator need not be an equality.
+    private static Expr arrayAsList(Expr expr) {
+        if (expr
+                instanceof
+                Expr.QuantifiedArray(Callee operator, boolean all, Expr left, Expr.ArrayOf array)) {
+            Callee matches = all ? operator.negated() : operator;
+            if (matches != null) {
+                List<Expr> children =
+                        Stream.concat(Stream.of(left), array.children().stream()).toList();
+                return new Expr.InList(matches, children, all);
+            }
         }
-        if (first == null
-                || second == null
-                || UnboundText.isMarked(first)
-                || UnboundText.isMarked(second)) {
-            return false;
-        }
-        Expr bound = resolve(Parser.parseExpression(first), table, new Resolution());
-        return bound.equals(resolve(Parser.parseExpression(second), table, new Resolution()))
-                || AstPrinter.expression(deparse(first, table))
-                        .equals(AstPrinter.expression(deparse(second, table)));
+        return expr;
     }
 
     private Expr resolve(Expression stored, TableDescriptor table, Resolution resolution) {
