@@ -388,17 +388,19 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     }
 
     /// Runs all attempts of a statement that may run again. A discarded run must not cost the session an advisory lock
-    /// that it held before, so such a lock is released only when the outermost such statement ends.
+    /// that it held before, so such a lock is released only when it ends.
     public <T> T restartable(Supplier<T> attempts) {
         StatementMark outer = restartPoint;
-        restartPoint = statementMark();
+        StatementMark own = statementMark();
+        restartPoint = own;
         try {
             return attempts.get();
         } finally {
             restartPoint = outer;
-            if (outer == null && !deferredUnlocks.isEmpty()) {
-                List<Hold> unlocked = takeFrom(deferredUnlocks, 0);
-                unlocked.forEach(hold -> hold.deferredUnlocks--);
+            if (deferredUnlocks.size() > own.unlocks()) {
+                // Those of locks from before the outer statement are deferred again.
+                List<Hold> unlocked = undoUnlocks(own);
+                unlocked.reversed().forEach(this::unlockOnce);
                 releaseUnused(unlocked.stream().distinct().toList());
             }
         }
@@ -410,13 +412,19 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// The statement runs again from a mark, and will repeat its later locks and unlocks.
     public void restartStatement(StatementMark mark) {
-        for (Hold hold : takeFrom(deferredUnlocks, mark.unlocks())) {
-            hold.deferredUnlocks--;
-            hold.sessionCount++;
-        }
+        undoUnlocks(mark);
         List<Hold> taken = takeFrom(ofStatement, mark.locks());
         taken.forEach(hold -> hold.sessionCount--);
         releaseUnused(taken.stream().distinct().toList());
+    }
+
+    private List<Hold> undoUnlocks(StatementMark since) {
+        List<Hold> unlocked = takeFrom(deferredUnlocks, since.unlocks());
+        for (Hold hold : unlocked) {
+            hold.deferredUnlocks--;
+            hold.sessionCount++;
+        }
+        return unlocked;
     }
 
     /// Removes and returns the elements from an index on.
