@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.RaftStore;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /// One node's access to the replicated cluster map.
 public final class NodeRegistry implements ClusterNodes, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeRegistry.class);
+    private static final long UPDATE_WAIT_NANOS = 5_000_000_000L;
 
     private final Env env;
     private final RaftStore store;
@@ -43,13 +45,18 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
 
     /// Records this node in the map. A node that is no member yet waits for that, however long the oracle takes: garbage
     /// collection must know of it before it runs a transaction. Throws if the cluster refuses it.
+    ///
+    /// A member with a new release or address waits a few seconds at most. Its record may raise the cluster version, and its
+    /// first clients should find that done.
     public void register(NodeRecord self) {
         ClusterMap map = directory.map();
         NodeRecord known = map.nodes().get(self.id());
         if (!map.isReplicated() || known == null || !known.isMember()) {
             registerPatiently(self);
         } else if (!known.withState(self.state()).equals(self)) {
-            env.tasks().start("register", () -> update(self));
+            Promise<Boolean> ended = new Promise<>();
+            env.tasks().start("register", () -> ended.complete(update(self)));
+            ended.await(env, UPDATE_WAIT_NANOS);
         }
     }
 
@@ -139,11 +146,13 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
     }
 
     /// A refusal comes of a newer map, of which the directory's listeners hear.
-    private void update(NodeRecord self) {
+    private boolean update(NodeRecord self) {
         try {
             registerPatiently(self);
+            return true;
         } catch (QuorateException refused) {
             log.error("registration refused reason=\"{}\"", refused.message());
+            return false;
         }
     }
 

@@ -56,6 +56,7 @@ final class OracleLeader {
     private final OracleReplica replica;
     private final NodeDirectory directory;
     private final PeerClocks clocks;
+    private final WallTimeWait wallTime;
     private final SharedRounds<Boolean> confirmations;
     private final LongAdder timestampsCounter;
     private final AgedTimestamp graceEnd = new AgedTimestamp(ClusterMeta.LEASE_GRACE_NANOS);
@@ -68,14 +69,12 @@ final class OracleLeader {
     /// Whether the log last said that the oracle's time is not the wall time. Guarded by `lock`.
     private boolean isSkewLogged;
 
-    /// The last term in which this leader has waited for the cluster's wall time.
-    private volatile long clockAwaitedTerm = LeaderTerm.NOT_LEADING;
-
     OracleLeader(Env env, OracleReplica replica, NodeDirectory directory, PeerClocks clocks) {
         this.clocks = clocks;
         this.directory = directory;
         this.env = env;
         this.replica = replica;
+        this.wallTime = new WallTimeWait(env, replica.term(), clocks);
         this.confirmations = new SharedRounds<>(env, CALLERS_MAX, _ -> confirmNow());
         this.timestampsCounter = env.metrics().counter("quorate_tso_timestamps_total");
         env.metrics()
@@ -161,10 +160,8 @@ final class OracleLeader {
     }
 
     private TsoReply timestamps(int count) {
-        long term = replica.term().term();
-        if (term != LeaderTerm.NOT_LEADING && term != clockAwaitedTerm) {
-            clocks.awaitMajority();
-            clockAwaitedTerm = term;
+        if (!wallTime.await()) {
+            return new TsoReply.TryAgain("the other nodes' clocks are not known yet");
         }
         if (!surelyLeads()) {
             return notLeader();

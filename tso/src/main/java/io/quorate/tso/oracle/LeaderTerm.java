@@ -55,6 +55,16 @@ public final class LeaderTerm implements RoleListener {
         return sample;
     }
 
+    /// The oracle's time as of the last allocation or the start of the term; 0 in a new cluster.
+    public long currentMillis() {
+        lock.lock();
+        try {
+            return allocator.currentMillis();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     public Allocation allocate(int count) {
         lock.lock();
         try {
