@@ -65,7 +65,7 @@ final class RootFork implements LeafTransactions.Fork {
                 new Seed(
                                 root.options(),
                                 lifetime.startedAt(),
-                                lifetime.hasStarted() ? lifetime.age().millis() : 0,
+                                lifetime.hasStarted() ? lifetime.age().elapsedMillis() : 0,
                                 shared,
                                 hasSiblings || writesBegin > 0,
                                 latestLocks(),

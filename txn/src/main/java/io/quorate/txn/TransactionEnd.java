@@ -18,6 +18,7 @@ import io.quorate.txn.commit.CommitLimit;
 import io.quorate.txn.commit.CommitOutcome;
 import io.quorate.txn.commit.CommitPlan;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.lock.TransactionAge;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +141,7 @@ final class TransactionEnd {
                 batchLimit(written),
                 limit,
                 locks.timeoutMillis(),
-                running::millis);
+                running);
     }
 
     /// A transaction that changes existing rows holds or notes locks on them. Long rows would not fill a batch's keys.

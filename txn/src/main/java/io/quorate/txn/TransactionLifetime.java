@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.lock.TransactionAge;
 import org.jspecify.annotations.Nullable;
 
 /// When a transaction started and whether it has ended. A start timestamp is only handed out together with a hold on

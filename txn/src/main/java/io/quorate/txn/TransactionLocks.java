@@ -20,6 +20,7 @@ import io.quorate.txn.lock.LockRequest;
 import io.quorate.txn.lock.LockRequest.OnNewer;
 import io.quorate.txn.lock.LockTable;
 import io.quorate.txn.lock.PessimisticLocker;
+import io.quorate.txn.lock.TransactionAge;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -120,8 +121,7 @@ final class TransactionLocks {
     void adopt(List<LockLog.Entry> taken, ByteSlice primary) {
         taken.forEach(entry -> buffer.countLock(entry.key()));
         taken.forEach(entry -> table.add(List.of(entry.key()), primary, entry.lock()));
-        TransactionAge running = age.get();
-        services.keepAlive().watch(running.start(), primary, running::millis);
+        services.keepAlive().watch(age.get(), primary);
     }
 
     List<LockLog.Entry> notedBefore(Mark mark) {
@@ -372,7 +372,7 @@ final class TransactionLocks {
                         wait,
                         inOrder,
                         timeoutMillis,
-                        running::millis,
+                        running,
                         duplicate);
         return services.locker().lock(table, keys, request);
     }

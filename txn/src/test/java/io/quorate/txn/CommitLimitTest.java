@@ -1,19 +1,21 @@
 package io.quorate.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.model.TxnWorld;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/// The lease that lets a transaction commit may run out while it does.
+/// The lease that lets a transaction commit may run out while it does, and so may its hour.
 class CommitLimitTest {
     private static final List<List<String>> ONE_REGION_AND_TWO = List.of(List.of(), List.of("b"));
 
@@ -43,6 +45,28 @@ class CommitLimitTest {
                 assertThat(cluster.read(2, List.of("a", "c"))).isEmpty();
             }
         }
+    }
+
+    @Test
+    void aTransactionMayRunForAnHour() {
+        try (TxnWorld cluster = new TxnWorld(1, List.of())) {
+            Transaction late = cluster.on(1, () -> begin(cluster, "a"));
+            cluster.world().runFor(Duration.ofMinutes(2));
+            Transaction timely = cluster.on(1, () -> begin(cluster, "c"));
+            cluster.world().runFor(Duration.ofMinutes(59));
+            cluster.on(1, () -> timely.commit(() -> Timestamp.MAX));
+            assertThat(cluster.on(1, () -> catchThrowable(() -> late.commit(() -> Timestamp.MAX))))
+                    .hasMessageContaining("older than an hour");
+            assertThat(cluster.read(2, List.of("a", "c"))).isEqualTo(Map.of("c", "1"));
+        }
+    }
+
+    private static Transaction begin(TxnWorld cluster, String key) {
+        Transaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
+        transaction.beginStatement();
+        transaction.start();
+        transaction.put(TxnWorld.key(key), TxnWorld.key("1"));
+        return transaction;
     }
 
     /// @param renewed the end of the lease from the second answer on

@@ -20,9 +20,9 @@ import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.call.RegionCalls;
-import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.Resolution;
+import io.quorate.txn.lock.TransactionAge;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -210,7 +210,7 @@ public final class GarbageCollector implements GarbageCollection {
         }
         // Asked last: a hold is stored by a transaction that keeps its timestamp until then.
         return Timestamp.min(
-                Timestamp.max(oldest, before(now, KeepAlive.AGE_MILLIS_MAX)),
+                Timestamp.max(oldest, before(now, TransactionAge.MILLIS_MAX)),
                 graveyard.heldAt(config.keptMillis()));
     }
 

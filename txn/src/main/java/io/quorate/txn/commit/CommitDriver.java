@@ -138,7 +138,7 @@ final class CommitDriver {
 
     /// A cancel is one more reason why it cannot go on: where it may be committed, the primary is asked all the same.
     CommitOutcome run() {
-        if (plan.ageMillis().getAsLong() > KeepAlive.AGE_MILLIS_MAX) {
+        if (plan.age().isOverLimit()) {
             machine.refused(new AbortReason.RolledBack("it is older than an hour"));
         }
         while (true) {
@@ -213,7 +213,7 @@ final class CommitDriver {
             }
             case PrewriteResult.Done(Timestamp minCommit) -> {
                 mayHavePrewritten = true;
-                keepAlive.watch(plan.start(), plan.primary(), plan.ageMillis());
+                keepAlive.watch(plan.age(), plan.primary());
                 machine.prewritten(minCommit);
             }
             case PrewriteResult.Refused(AbortReason reason) -> machine.refused(reason);
@@ -234,7 +234,7 @@ final class CommitDriver {
 
     private void prewrite() {
         mayHavePrewritten = true;
-        keepAlive.watch(plan.start(), plan.primary(), plan.ageMillis());
+        keepAlive.watch(plan.age(), plan.primary());
         List<Supplier<PrewriteResult>> work = new ArrayList<>();
         open.forEach(batch -> work.add(() -> prewriteBatch(batch)));
         rounds++;

@@ -8,8 +8,8 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.BatchLimit;
+import io.quorate.txn.lock.TransactionAge;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /// A transaction that is to be committed.
 ///
@@ -25,7 +25,6 @@ import java.util.function.LongSupplier;
 /// @param batchLimit of its prewrites, and of the commits of its secondary keys
 /// @param limit the end of the schema lease
 /// @param lockTimeoutMillis how long to wait for others' locks; 0 without end
-/// @param ageMillis how old the transaction is
 public record CommitPlan(
         Timestamp start,
         ByteSlice primary,
@@ -40,7 +39,7 @@ public record CommitPlan(
         BatchLimit batchLimit,
         CommitLimit limit,
         long lockTimeoutMillis,
-        LongSupplier ageMillis) {
+        TransactionAge age) {
     /// The primary of an async commit lists the other keys.
     private static final int ASYNC_KEYS_MAX = 256;
 

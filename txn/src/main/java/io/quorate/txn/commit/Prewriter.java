@@ -114,7 +114,7 @@ final class Prewriter {
                                         plan.primary(),
                                         plan.start(),
                                         forUpdate,
-                                        plan.ageMillis().getAsLong() + KeepAlive.FIRST_TTL_MILLIS,
+                                        plan.age().millis() + KeepAlive.FIRST_TTL_MILLIS,
                                         onePhase,
                                         maxCommit,
                                         protocol,
@@ -180,7 +180,7 @@ final class Prewriter {
 
         /// Resolves the lock, or has the next request wait for it.
         void meet(LockInfo lock, List<ByteSlice> keys) {
-            long nowMillis = plan.start().millis() + plan.ageMillis().getAsLong();
+            long nowMillis = plan.start().millis() + plan.age().millis();
             boolean mayBeOver = resolver.isLeftOver(lock) || wait.suspects(lock, nowMillis);
             if (!mayBeOver
                     || !(resolver.resolveForWrite(lock, keys) instanceof Resolution.Cleared)) {

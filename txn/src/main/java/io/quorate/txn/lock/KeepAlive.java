@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
 
 /// Prolongs the locks of this node's running transactions, by their primaries, so that nobody takes a
 /// slow transaction for a dead one. One task looks after all of them, and ends when there are none.
@@ -24,9 +23,6 @@ public final class KeepAlive {
 
     /// The life of a lock after a heartbeat.
     public static final long TTL_MILLIS = 20_000;
-
-    /// A transaction that is older gets no more time: it may never commit.
-    public static final long AGE_MILLIS_MAX = 3_600_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long TICK_NANOS = 500 * NANOS_PER_MILLI;
@@ -48,20 +44,23 @@ public final class KeepAlive {
         this.env = calls.env();
     }
 
-    private record Watched(
-            Timestamp start, ByteSlice primary, LongSupplier ageMillis, long nextBeatNanos) {
+    private record Watched(TransactionAge age, ByteSlice primary, long nextBeatNanos) {
+        Timestamp start() {
+            return age.start();
+        }
+
         Watched beatingAt(long nanos) {
-            return new Watched(start, primary, ageMillis, nanos);
+            return new Watched(age, primary, nanos);
         }
     }
 
     /// Keeps the transaction alive from now on until [#forget]. Does nothing if it is watched already.
-    public void watch(Timestamp start, ByteSlice primary, LongSupplier ageMillis) {
+    public void watch(TransactionAge age, ByteSlice primary) {
         boolean startTask;
         lock.lock();
         try {
             long first = env.clock().nanos() + FIRST_BEAT_NANOS;
-            watched.putIfAbsent(start, new Watched(start, primary, ageMillis, first));
+            watched.putIfAbsent(age.start(), new Watched(age, primary, first));
             startTask = !running;
             running = true;
         } finally {
@@ -99,7 +98,7 @@ public final class KeepAlive {
         List<Watched> due = new ArrayList<>();
         lock.lock();
         try {
-            watched.values().removeIf(entry -> entry.ageMillis().getAsLong() > AGE_MILLIS_MAX);
+            watched.values().removeIf(entry -> entry.age().isOverLimit());
             watched.replaceAll((_, entry) -> {
                 if (entry.nextBeatNanos() - now > 0) {
                     return entry;
@@ -124,7 +123,7 @@ public final class KeepAlive {
     }
 
     private void beat(Watched transaction) {
-        long ttlMillis = transaction.ageMillis().getAsLong() + TTL_MILLIS;
+        long ttlMillis = transaction.age().millis() + TTL_MILLIS;
         SendResult sent =
                 calls.send(
                         transaction.primary(),

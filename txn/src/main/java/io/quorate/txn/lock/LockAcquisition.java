@@ -181,7 +181,7 @@ final class LockAcquisition {
                                 primary,
                                 request.start(),
                                 part.forUpdate(),
-                                request.ageMillis().getAsLong() + KeepAlive.FIRST_TTL_MILLIS,
+                                request.age().millis() + KeepAlive.FIRST_TTL_MILLIS,
                                 part.waitMillis(),
                                 request.duplicate() != null,
                                 part.aim() == Aim.NEWEST,
@@ -225,7 +225,7 @@ final class LockAcquisition {
             table.add(locked, primary, new HeldLock(request.mode(), reply.forUpdate()));
             // At once, because the wait for a later key may outlast the first time to live.
             if (!table.isBorrowed()) {
-                keepAlive.watch(request.start(), primary, request.ageMillis());
+                keepAlive.watch(request.age(), primary);
             }
         }
         retry(part.of(count, part.keys().size()));
@@ -340,7 +340,7 @@ final class LockAcquisition {
 
     /// Whether it is worth asking if the lock's transaction has ended.
     private boolean mayBeOver(LockInfo lock) {
-        long nowMillis = request.start().millis() + request.ageMillis().getAsLong();
+        long nowMillis = request.start().millis() + request.age().millis();
         return resolver.isLeftOver(lock)
                 || switch (request.waitPolicy()) {
                     case WAIT -> wait.suspects(lock, nowMillis);

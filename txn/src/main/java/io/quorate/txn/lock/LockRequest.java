@@ -7,7 +7,6 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// How keys are to be locked.
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// @param upgraded the weaker lock that the transaction has on every key; null where it has none
 /// @param inOrder whether a key is waited for with all earlier ones held, and no later one
 /// @param timeoutMillis for all waiting for others' locks together; 0 without end
-/// @param ageMillis how old the transaction is
 /// @param duplicate the error for a key that exists; null where keys may exist
 public record LockRequest(
         Timestamp start,
@@ -29,7 +27,7 @@ public record LockRequest(
         WaitPolicy waitPolicy,
         boolean inOrder,
         long timeoutMillis,
-        LongSupplier ageMillis,
+        TransactionAge age,
         @Nullable Function<ByteSlice, QuorateException> duplicate) {
     /// What becomes of a key with a version after `forUpdate`.
     public enum OnNewer {

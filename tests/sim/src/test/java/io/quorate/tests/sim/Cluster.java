@@ -259,7 +259,9 @@ public final class Cluster {
     public void restartAs(NodeId node, VersionRange versions) {
         releases.put(node, versions);
         nodes.remove(node);
-        world.machine(node).kill();
+        if (world.machine(node).up()) {
+            world.machine(node).kill();
+        }
         world.machine(node).restart();
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.tests.sim.mixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.common.codec.VersionRange;
@@ -87,6 +88,31 @@ class ClocksTest {
         assertThat(oracleOffsetMillis()).isCloseTo(0, within(20L));
         assertThat(asOf(lagging)).containsExactly(REFUSED);
         assertThat(asOf(now().minusMillis(100))).containsExactly("1");
+    }
+
+    @Test
+    void theFirstTransactionAfterAnUpgradeStartsAtTheWallTime() {
+        open(new VersionRange(2, 2));
+        Cluster.NODES.forEach(node -> world.machine(node).kill());
+        world.runFor(Duration.ofHours(8));
+        Cluster.NODES.forEach(node -> clients.cluster.restartAs(node, VersionRange.SUPPORTED));
+        assertThat(world.runUntil(clients.cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+
+        Cluster.Node node = clients.cluster.node(Cluster.NODES.getFirst());
+        Timestamp first = world.call(node.env(), () -> node.tso().oracle().next());
+        assertThat(first.millis()).isCloseTo(now().toEpochMilli(), within(2_000L));
+    }
+
+    @Test
+    void aTransactionCommitsAfterAllClocksSteppedAhead() {
+        open(VersionRange.SUPPORTED);
+        clients.alone(sql -> {
+            sql.run("BEGIN; UPDATE t SET n = 2");
+            Cluster.NODES.forEach(node -> world.machine(node).clock().jumpMillis(2 * HOUR_MILLIS));
+            sql.env.tasks().sleepNanos(Duration.ofSeconds(30).toNanos());
+            assertThatNoException().isThrownBy(() -> sql.run("UPDATE t SET n = n + 1; COMMIT"));
+        });
+        assertThat(query("SELECT n FROM t")).containsExactly("3");
     }
 
     @Test
