@@ -160,11 +160,11 @@ final class OracleLeader {
     }
 
     private TsoReply timestamps(int count) {
-        if (!wallTime.await()) {
-            return new TsoReply.TryAgain("the other nodes' clocks are not known yet");
-        }
         if (!surelyLeads()) {
             return notLeader();
+        }
+        if (!wallTime.await()) {
+            return new TsoReply.TryAgain("the other nodes' clocks are not known yet");
         }
         long deadline = env.clock().nanos() + PATIENCE_NANOS;
         while (true) {
