@@ -75,16 +75,21 @@ final class OutageRun {
             disturb();
             mark();
             mark();
-            machines.stream().filter(machine -> !machine.up()).forEach(SimMachine::restart);
+            if (!machines.getLast().up()) {
+                machines.getLast().restart();
+                // Its clock counts once the others have probed it.
+                cluster.world.runFor(SETTLING);
+            }
         }
         count(-1);
         cluster.world.runFor(SETTLING);
-        cluster.client(() -> cluster.backup(directory, true, KEPT));
         for (Mark mark : marks) {
             String query = "SELECT n FROM counter AS OF SYSTEM TIME '%s'".formatted(mark.time());
             cluster.client(
                     () -> judge("a read", mark, () -> cluster.retry(() -> cluster.sql(query))));
         }
+        // Last, because it ends the first backup's hold on the history.
+        cluster.client(() -> cluster.backup(directory, true, KEPT));
     }
 
     private void disturb() {
