@@ -117,12 +117,13 @@ final class LoadedCluster implements AutoCloseable {
         return cluster.everCounted("quorate_raftstore_placement_transfers_total");
     }
 
-    /// Until no leader has moved for 40 s, which is longer than a new leader must stay.
+    /// Until no leader has moved for three minutes. A gap near the margin for noise is closed only when the measured use
+    /// happens to exceed it.
     void awaitRest() {
         long before = -1;
-        for (int tries = 0; tries < 6 && before != transfers(); tries++) {
+        for (int tries = 0; tries < 3 && before != transfers(); tries++) {
             before = transfers();
-            world.runFor(Duration.ofSeconds(40));
+            world.runFor(Duration.ofMinutes(3));
         }
         assertThat(transfers()).as("leaders come to rest: %s", this).isEqualTo(before);
     }
