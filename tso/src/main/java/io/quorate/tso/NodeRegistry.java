@@ -55,7 +55,13 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
             registerPatiently(self);
         } else if (!known.withState(self.state()).equals(self)) {
             Promise<Boolean> ended = new Promise<>();
-            env.tasks().start("register", () -> ended.complete(update(self)));
+            env.tasks()
+                    .start(
+                            "register",
+                            () -> {
+                                update(self);
+                                ended.complete(true);
+                            });
             ended.await(env, UPDATE_WAIT_NANOS);
         }
     }
@@ -146,13 +152,11 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
     }
 
     /// A refusal comes of a newer map, of which the directory's listeners hear.
-    private boolean update(NodeRecord self) {
+    private void update(NodeRecord self) {
         try {
             registerPatiently(self);
-            return true;
         } catch (QuorateException refused) {
             log.error("registration refused reason=\"{}\"", refused.message());
-            return false;
         }
     }
 

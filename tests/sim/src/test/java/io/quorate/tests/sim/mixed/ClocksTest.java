@@ -98,6 +98,9 @@ class ClocksTest {
         world.runFor(Duration.ofHours(8));
         Cluster.NODES.forEach(node -> clients.cluster.restartAs(node, VersionRange.SUPPORTED));
         assertThat(world.runUntil(clients.cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+        assertThat(Cluster.NODES.stream().map(clients.cluster::node))
+                .as("the last node to register has raised the version")
+                .anyMatch(each -> each.env().clusterVersion() == VersionRange.SUPPORTED.newest());
 
         Cluster.Node node = clients.cluster.node(Cluster.NODES.getFirst());
         Timestamp first = world.call(node.env(), () -> node.tso().oracle().next());
