@@ -126,7 +126,8 @@ final class SettingCatalog {
         singleValue("quote_all_identifiers", "off", bool());
         applied(Settings.REPLICATION_ROLE, "origin", oneOf("origin", "replica", "local"));
         singleValue("standard_conforming_strings", "on", bool());
-        singleValue("synchronous_commit", "on", bool());
+        // A level is a least guarantee. Every commit meets the strongest.
+        applied(Settings.SYNCHRONOUS_COMMIT, "on", SettingCatalog::commitLevel);
         singleValue("transform_null_equals", "off", bool());
 
         applied("check_function_bodies", "on", bool());
@@ -237,6 +238,13 @@ final class SettingCatalog {
             throw input.invalid();
         }
         return input.value();
+    }
+
+    private static String commitLevel(Input input) {
+        String truth = ValueRule.onOrOff(input.folded());
+        return truth != null
+                ? truth
+                : oneOf("local", "remote_write", "remote_apply", "on", "off").accept(input);
     }
 
     private static String isolation(Input input) {

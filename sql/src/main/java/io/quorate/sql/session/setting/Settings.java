@@ -37,6 +37,7 @@ public final class Settings {
     public static final String SENDER_TIMEOUT = "wal_sender_timeout";
 
     static final String REPLICATION_ROLE = "session_replication_role";
+    static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
     static final String TEMP_FILE_LIMIT = "temp_file_limit";
 
     /// Settings that concern the connection or its waits. A delegate has values of its own.
@@ -48,6 +49,7 @@ public final class Settings {
                     "lock_timeout",
                     "statement_timeout",
                     REPLICATION_ROLE,
+                    SYNCHRONOUS_COMMIT,
                     SessionRoles.ROLE,
                     SessionRoles.USER);
 
@@ -222,10 +224,12 @@ public final class Settings {
                 OF_CLUSTER_VERSION_3.contains(key(name))
                         || (key(name).equals(REPLICATION_ROLE)
                                 && !value.equalsIgnoreCase("origin"));
-        if (isNew && clusterVersion < 3) {
+        boolean isCommitLevel = key(name).equals(SYNCHRONOUS_COMMIT) && !value.equals("on");
+        int needed = isCommitLevel ? 4 : isNew ? 3 : 0;
+        if (clusterVersion < needed) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "a default for \"" + name + "\" needs cluster version 3")
+                            "a default for \"" + name + "\" needs cluster version " + needed)
                     .withHint("Upgrade all nodes first.");
         }
     }

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Validates a setting's new value and puts it into the form that SHOW prints.
 interface ValueRule {
@@ -38,15 +39,24 @@ interface ValueRule {
 
     /// Accepts any unambiguous prefix of a truth value.
     static ValueRule bool() {
-        return input ->
-                switch (input.folded()) {
-                    case "on", "1", "t", "tr", "tru", "true", "y", "ye", "yes" -> "on";
-                    case "of", "off", "0", "f", "fa", "fal", "fals", "false", "n", "no" -> "off";
-                    default ->
-                            throw new QuorateException(
-                                    ErrorCode.INVALID_PARAMETER_VALUE,
-                                    "parameter \"" + input.name() + "\" requires a Boolean value");
-                };
+        return input -> {
+            String truth = onOrOff(input.folded());
+            if (truth == null) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_PARAMETER_VALUE,
+                        "parameter \"" + input.name() + "\" requires a Boolean value");
+            }
+            return truth;
+        };
+    }
+
+    /// The normal form of a truth value in lower case; null for any other word.
+    static @Nullable String onOrOff(String word) {
+        return switch (word) {
+            case "on", "1", "t", "tr", "tru", "true", "y", "ye", "yes" -> "on";
+            case "of", "off", "0", "f", "fa", "fal", "fals", "false", "n", "no" -> "off";
+            default -> null;
+        };
     }
 
     /// Refuses every valid value but one.
