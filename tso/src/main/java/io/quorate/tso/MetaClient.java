@@ -3,6 +3,7 @@ package io.quorate.tso;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster's metadata as one node sees it.
 final class MetaClient implements ClusterMeta, ClusterClock {
-    private static final int TRANSFER_CLUSTER_VERSION = 3;
 
     private final Env env;
     private final NodeId node;
@@ -94,7 +94,7 @@ final class MetaClient implements ClusterMeta, ClusterClock {
 
     @Override
     public boolean transferSchemaLeases(long version) {
-        if (env.clusterVersion() < TRANSFER_CLUSTER_VERSION) {
+        if (!ClusterFeature.META_LEADER_TRANSFER.isActive(env)) {
             transferredTo.accumulateAndGet(version, Math::max);
             return ClusterMeta.super.transferSchemaLeases(version);
         }

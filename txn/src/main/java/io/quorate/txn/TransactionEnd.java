@@ -5,9 +5,9 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RowLock;
-import io.quorate.region.internal.FreshCommit;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.TransactionOptions;
@@ -165,7 +165,7 @@ final class TransactionEnd {
 
     /// The primary's region is usually led where the oracle is, and then draws without a round trip.
     private boolean mayRegionDraw() {
-        return services.env().clusterVersion() >= FreshCommit.CLUSTER_VERSION
+        return ClusterFeature.FRESH_COMMIT.isActive(services.env())
                 && !services.env().node().equals(services.oracleLeader().node())
                 && OracleContact.isInTouch(services.oracle())
                 && services.env().allows(Shortcut.REGION_DRAWS);

@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.NodeDirectory;
@@ -37,10 +38,6 @@ import org.slf4j.LoggerFactory;
 /// elections do not make its state flap.
 final class HealthWatch {
     private static final Logger log = LoggerFactory.getLogger(HealthWatch.class);
-
-    /// A node answers the service if its release supports this cluster version, active or not: the state of a restarted
-    /// node matters most during a rolling upgrade.
-    private static final int FIRST_CLUSTER_VERSION = 3;
 
     private static final long LAG_TIMEOUT_NANOS = 1_000_000_000L;
 
@@ -323,7 +320,7 @@ final class HealthWatch {
 
     private static boolean isAsked(NodeStatus member) {
         return member.liveness() == NodeStatus.Liveness.LIVE
-                && member.node().versions().newest() >= FIRST_CLUSTER_VERSION;
+                && ClusterFeature.REPLICA_HEALTH.isSupportedBy(member.node().versions());
     }
 
     /// Calls the members in parallel.

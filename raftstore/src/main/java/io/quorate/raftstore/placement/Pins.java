@@ -8,6 +8,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.WholeFile;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import java.io.IOException;
@@ -30,7 +31,6 @@ import org.slf4j.LoggerFactory;
 final class Pins {
     private static final Logger log = LoggerFactory.getLogger(Pins.class);
     private static final int FILE_VERSION = 1;
-    private static final int FIRST_CLUSTER_VERSION = 3;
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long FOREIGN_NANOS = 600_000 * NANOS_PER_MILLI;
 
@@ -122,7 +122,7 @@ final class Pins {
     /// Once a round, on one thread. Returns whether some pin still changes with its age.
     boolean maintain() {
         boolean ages = refresh();
-        ByteWriter content = env.clusterVersion() >= FIRST_CLUSTER_VERSION ? takeUnsaved() : null;
+        ByteWriter content = ClusterFeature.STORED_LEADER_PINS.isActive(env) ? takeUnsaved() : null;
         try {
             if (content != null) {
                 file.replace(content);

@@ -4,6 +4,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
@@ -199,7 +200,7 @@ public final class PlacementLoop {
         Greeting.Stats own = stats;
         Usage here = own.usage();
         if (here == null) {
-            return env.clusterVersion() < PlacementWire.USAGE_CLUSTER_VERSION;
+            return !ClusterFeature.USAGE_PLACEMENT.isActive(env);
         }
         return here.isShort()
                 && SPLIT_SHARE * meter.loadOf(id) >= own.load()
@@ -320,7 +321,7 @@ public final class PlacementLoop {
                 freeBytes >= SPARE_BYTES_MIN,
                 false,
                 isReportChanged ? nowNanos : stats.reportStamp(),
-                env.clusterVersion() >= PlacementWire.USAGE_CLUSTER_VERSION ? usage : null,
+                ClusterFeature.USAGE_PLACEMENT.isActive(env) ? usage : null,
                 store.isReserveExhausted());
     }
 

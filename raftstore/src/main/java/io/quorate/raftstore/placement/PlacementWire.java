@@ -28,9 +28,6 @@ final class PlacementWire {
     /// Of a greeting that begins with the node's usage.
     private static final int USAGE_VERSION = 4;
 
-    /// From this cluster version on, greetings have a usage and transfers a reason.
-    static final int USAGE_CLUSTER_VERSION = 3;
-
     private static final Codec<Greeting> GREETINGS = new Greetings();
     private static final Codec<Boolean> NOTHING = codec((_, _) -> {}, _ -> true);
 

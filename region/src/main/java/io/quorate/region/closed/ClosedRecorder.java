@@ -2,6 +2,7 @@ package io.quorate.region.closed;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.replica.RegionReplica;
@@ -22,7 +23,6 @@ public final class ClosedRecorder {
     public static final long ROUND_NANOS = TimestampCloser.ROUND_NANOS / 4;
 
     private static final Logger log = LoggerFactory.getLogger(ClosedRecorder.class);
-    private static final int CLUSTER_VERSION = 3;
     private static final long LOG_NANOS = 5_000_000_000L;
 
     /// Followers get this long to apply the entries that a round waits for.
@@ -70,7 +70,7 @@ public final class ClosedRecorder {
         Round round = unsaved.get();
         if (round == null
                 || env.clock().nanos() - offeredNanos < APPLY_NANOS
-                || env.clusterVersion() < CLUSTER_VERSION) {
+                || !ClusterFeature.RECORDED_CLOSED_TIMESTAMPS.isActive(env)) {
             return;
         }
         try {

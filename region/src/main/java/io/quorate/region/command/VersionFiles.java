@@ -15,8 +15,6 @@ import io.quorate.tso.api.Timestamp;
 /// @param locks for LOCK: those that are set or removed
 public record VersionFiles(
         Timestamp commit, long bytes, ByteSlice values, ByteSlice records, ByteSlice locks) {
-    /// The first cluster version whose replicas read entries with a file of locks.
-    public static final int LOCKS_CLUSTER_VERSION = 3;
 
     /// Readers and crashes see the files one by one. In this order no lock or record is ever without its value, and no lock
     /// is gone before its version is there. Doing it again changes nothing.

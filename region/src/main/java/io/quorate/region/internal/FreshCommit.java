@@ -6,8 +6,6 @@ import io.quorate.tso.api.Timestamp;
 
 /// The `forUpdate` of a prewrite whose commit must lie after a fresh timestamp, which the region's leader draws.
 public final class FreshCommit {
-    /// The first cluster version whose regions understand it.
-    public static final int CLUSTER_VERSION = 3;
 
     private static final long FLAG = 1L << 62;
 

@@ -8,8 +8,6 @@ import io.quorate.tso.api.Timestamp;
 /// that one, no commit appears at or below it later. Leases rely on this: their holder may commit only up to a timestamp,
 /// and its request may still be on the wire when the lease passes on.
 public final class NewestRead {
-    /// The first cluster version whose regions understand it.
-    public static final int CLUSTER_VERSION = 3;
 
     private static final long FLAG = 1L << 62;
 

@@ -2,9 +2,9 @@ package io.quorate.region.maintenance;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionLocation;
-import io.quorate.region.internal.maintenance.MaintenanceRequest;
 import io.quorate.region.internal.maintenance.ReplicaCheck;
 import io.quorate.region.replica.RegionReplica;
 import java.util.Collection;
@@ -35,7 +35,7 @@ public final class BackgroundChecks {
     public void round() {
         long fromMillis = lastMillis;
         lastMillis = env.clock().wallMillis();
-        if (env.clusterVersion() < MaintenanceRequest.CLUSTER_VERSION) {
+        if (!ClusterFeature.STORE_MAINTENANCE.isActive(env)) {
             return;
         }
         ReplicaCheck check = new ReplicaCheck(env, true);

@@ -8,6 +8,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
@@ -365,8 +366,7 @@ final class WritePipeline {
 
         private WriteCommand.Outcome withFiles(WriteCommand.Outcome outcome, MvccReader reader) {
             SstFormat format = context.engine().sstFormat();
-            return format == null
-                            || context.env().clusterVersion() < VersionFiles.LOCKS_CLUSTER_VERSION
+            return format == null || !ClusterFeature.LOCK_FILES.isActive(context.env())
                     ? outcome
                     : TransactionFiles.offer(outcome, keys, reader, format);
         }

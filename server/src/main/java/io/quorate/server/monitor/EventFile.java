@@ -8,6 +8,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.WholeFile;
 import io.quorate.common.metrics.Event;
 import io.quorate.common.metrics.EventLog;
+import io.quorate.common.version.ClusterFeature;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +16,6 @@ import org.slf4j.LoggerFactory;
 /// Keeps a node's events over restarts. A node runs without the file. For one thread.
 public final class EventFile {
     private static final Logger log = LoggerFactory.getLogger(EventFile.class);
-    private static final int FIRST_CLUSTER_VERSION = 3;
 
     private final Env env;
     private final EventLog events;
@@ -47,7 +47,7 @@ public final class EventFile {
 
     void saveIfChanged() {
         long added = events.added();
-        if (added == saved || env.clusterVersion() < FIRST_CLUSTER_VERSION) {
+        if (added == saved || !ClusterFeature.EVENTS.isActive(env)) {
             return;
         }
         try {

@@ -5,6 +5,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
@@ -23,9 +24,6 @@ import java.util.function.BooleanSupplier;
 /// partition that is one node on each side.
 final class EventWatch {
     private static final long ROUND_NANOS = 1_000_000_000L;
-
-    /// A node whose release does not support it records no events.
-    private static final int FIRST_CLUSTER_VERSION = 3;
 
     private final Env env;
     private final ClusterNodes cluster;
@@ -71,7 +69,7 @@ final class EventWatch {
                 nodes.stream()
                         .filter(status -> status.liveness() == Liveness.LIVE)
                         .filter(status ->
-                                status.node().versions().newest() >= FIRST_CLUSTER_VERSION)
+                                ClusterFeature.EVENTS.isSupportedBy(status.node().versions()))
                         .noneMatch(status -> status.node().id().compareTo(env.node()) < 0);
         for (NodeStatus now : nodes) {
             NodeRecord node = now.node();

@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.version.ClusterFeature;
 
 /// One message between processes: four bytes of length, one of kind, then the fields.
 sealed interface Frame {
@@ -28,11 +29,8 @@ sealed interface Frame {
 
     record Call(long id, String service, ByteSlice request) implements Frame {}
 
-    /// @param roundTrips that the handler waited for; 0 towards a release before [#COUNTING_VERSION]
-    record Reply(long id, long roundTrips, ByteSlice reply) implements Frame {
-        /// A release that supports this cluster version reads replies with round trips.
-        static final int COUNTING_VERSION = 3;
-    }
+    /// @param roundTrips that the handler waited for; 0 towards a release before [ClusterFeature#ROUND_TRIP_COUNTS]
+    record Reply(long id, long roundTrips, ByteSlice reply) implements Frame {}
 
     /// The call got no answer, and will not.
     record Failed(long id, String why, boolean ran) implements Frame {}

@@ -24,6 +24,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.scheduler.Scheduler;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.pgwire.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -382,7 +383,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
                                 .formatted(sender(hello), hello.target(), node));
             } else {
                 from = hello.node() == Frame.GUEST ? node : new NodeId(hello.node());
-                readsRoundTrips = hello.versions().newest() >= Frame.Reply.COUNTING_VERSION;
+                readsRoundTrips = ClusterFeature.ROUND_TRIP_COUNTS.isSupportedBy(hello.versions());
                 strangers.remove(channel);
             }
         }

@@ -4,10 +4,10 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
 import io.quorate.sql.catalog.store.CatalogStore;
-import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.internal.PartialRestore;
 import io.quorate.tso.api.ClusterMeta;
@@ -54,13 +54,7 @@ final class PartialRestores implements PartialRestore {
 
     @Override
     public Plan begin(Request request) {
-        if (env.clusterVersion() < DestroyedStorage.CLUSTER_VERSION) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "a restore into a live cluster needs cluster version "
-                                    + DestroyedStorage.CLUSTER_VERSION)
-                    .withHint("Upgrade all nodes first.");
-        }
+        ClusterFeature.DESTROYED_STORAGE.require(env, "a restore into a live cluster");
         SelectedPart part = new SelectedPart(request, store);
         restores.awaitClock(request.at());
         PartialRestoreState state =

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
@@ -16,22 +17,16 @@ import io.quorate.sql.backup.RestoreState.Phase;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DeclaredDomains;
-import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.Replication;
-import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RowSecurity;
-import io.quorate.sql.catalog.TextSearchDescriptor;
-import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.TypeVersions;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.CounterStore;
-import io.quorate.sql.session.setting.ClusterSettings;
-import io.quorate.sql.type.collation.Collation;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -129,61 +124,56 @@ final class Restores {
         return own.dryRun(transaction -> {
             CatalogImage.replace(store, transaction, rowsOf(catalog));
             Catalog restored = store.load(transaction);
-            if (env.clusterVersion() < DomainType.NESTING_CLUSTER_VERSION
+            if (!ClusterFeature.NESTED_DOMAINS.isActive(env)
                     && restored.scopes().values().stream().anyMatch(DeclaredDomains::areNestedIn)) {
-                throw DomainType.clusterTooOld();
+                throw ClusterFeature.NESTED_DOMAINS.refusal();
             }
             restored.databases().stream()
                     .flatMap(each -> each.extensions().stream())
                     .forEach(each ->
                             AvailableExtension.of(each)
                                     .requireClusterVersion(env.clusterVersion()));
-            if (env.clusterVersion() < IndexDescriptor.NULLS_CLUSTER_VERSION
+            if (!ClusterFeature.NULLS_NOT_DISTINCT.isActive(env)
                     && restored.tables().stream()
                             .flatMap(each -> each.indexes().stream())
                             .anyMatch(IndexDescriptor::nullsNotDistinct)) {
-                throw IndexDescriptor.clusterTooOld();
+                throw ClusterFeature.NULLS_NOT_DISTINCT.refusal();
             }
-            if (env.clusterVersion() < IndexAttribute.CLUSTER_VERSION
+            if (!ClusterFeature.INDEX_ATTRIBUTES.isActive(env)
                     && restored.tables().stream()
                             .flatMap(each -> each.indexes().stream())
                             .anyMatch(each -> !each.attributes().isEmpty())) {
-                throw IndexAttribute.clusterTooOld();
+                throw ClusterFeature.INDEX_ATTRIBUTES.refusal();
             }
-            if (env.clusterVersion() < RoutineDescriptor.CLUSTER_VERSION
+            if (!ClusterFeature.ROUTINES.isActive(env)
                     && restored.scopes().values().stream()
                             .anyMatch(each -> !each.routines().isEmpty())) {
-                throw RoutineDescriptor.clusterTooOld();
+                throw ClusterFeature.ROUTINES.refusal();
             }
-            if (env.clusterVersion() < Collation.CLUSTER_VERSION
+            if (!ClusterFeature.COLLATIONS.isActive(env)
                     && restored.scopes().values().stream().anyMatch(Collations::occurIn)) {
-                throw Collation.clusterTooOld();
+                throw ClusterFeature.COLLATIONS.refusal();
             }
-            if (env.clusterVersion() < RowSecurity.CLUSTER_VERSION
+            if (!ClusterFeature.ROW_SECURITY.isActive(env)
                     && restored.tables().stream()
                             .anyMatch(each -> !each.rowSecurity().equals(RowSecurity.NONE))) {
-                throw RowSecurity.clusterTooOld();
+                throw ClusterFeature.ROW_SECURITY.refusal();
             }
-            if (env.clusterVersion() < Inheritance.CLUSTER_VERSION
+            if (!ClusterFeature.INHERITANCE.isActive(env)
                     && restored.tables().stream()
                             .anyMatch(each -> !each.inheritance().equals(Inheritance.NONE))) {
-                throw new QuorateException(
-                                ErrorCode.FEATURE_NOT_SUPPORTED,
-                                "the partitions and inheritors of this backup need cluster version "
-                                        + Inheritance.CLUSTER_VERSION)
-                        .withHint("Upgrade all nodes first.");
+                throw ClusterFeature.INHERITANCE.refusal();
             }
             if (restored.databases().stream()
                     .anyMatch(each -> !each.searchConfigurations().isEmpty())) {
-                TextSearchDescriptor.requireClusterVersion(env.clusterVersion());
+                ClusterFeature.TEXT_SEARCH_CONFIGURATIONS.require(env);
             }
-            if (env.clusterVersion() < ClusterSettings.CLUSTER_VERSION
-                    && !restored.settings().isEmpty()) {
-                throw ClusterSettings.clusterTooOld();
+            if (!ClusterFeature.CLUSTER_SETTINGS.isActive(env) && !restored.settings().isEmpty()) {
+                throw ClusterFeature.CLUSTER_SETTINGS.refusal();
             }
             if (restored.databases().stream()
                     .anyMatch(each -> !each.replication().equals(Replication.NONE))) {
-                Replication.requireClusterVersion(env.clusterVersion());
+                ClusterFeature.LOGICAL_REPLICATION.require(env);
             }
             TypeVersions.check(restored, env.clusterVersion());
             return restored.tables().stream()

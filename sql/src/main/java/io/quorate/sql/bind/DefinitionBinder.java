@@ -2,6 +2,7 @@ package io.quorate.sql.bind;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Callee;
@@ -28,7 +29,6 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TypeVersions;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.resolve.Functions;
@@ -74,7 +74,7 @@ public final class DefinitionBinder {
     private final int clusterVersion;
 
     DefinitionBinder(Functions functions, BindContext context) {
-        this(functions, context, false, TypeVersions.CLUSTER_VERSION);
+        this(functions, context, false, ClusterFeature.BUILT_INS_3.since());
     }
 
     private DefinitionBinder(
@@ -406,7 +406,7 @@ public final class DefinitionBinder {
         Resolved<T> resolved = resolved(tree, bind);
         Node normal = Normalizer.normalize(tree, resolved.resolution(), keepsRelativeTimes);
         Resolved<T> result = normal == tree ? resolved : resolved(copy.apply(normal), bind);
-        if (clusterVersion < TypeVersions.CLUSTER_VERSION) {
+        if (!ClusterFeature.BUILT_INS_3.isActiveAt(clusterVersion)) {
             DefinitionVersions.requireVersionTwo(result.tree(), result.resolution(), functions);
         }
         return result;

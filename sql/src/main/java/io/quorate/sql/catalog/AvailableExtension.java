@@ -3,6 +3,7 @@ package io.quorate.sql.catalog;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -124,9 +125,6 @@ public enum AvailableExtension {
             "track planning and execution statistics of all SQL statements executed",
             Set.of());
 
-    /// Nodes of release f66b74d9 know only some extensions.
-    private static final int LATER_CLUSTER_VERSION = 3;
-
     /// The functions and operators of each have a range of oids, which ends where the next begins.
     private static final int HSTORE_OIDS = 14_000;
 
@@ -184,11 +182,11 @@ public enum AvailableExtension {
     public void requireClusterVersion(int active) {
         boolean isReleased =
                 List.of(PLPGSQL, UUID_OSSP, PGCRYPTO, PG_STAT_STATEMENTS).contains(this);
-        if (!isReleased && active < LATER_CLUSTER_VERSION) {
+        if (!isReleased && !ClusterFeature.BUILT_INS_3.isActiveAt(active)) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "extension \"%s\" needs cluster version %d"
-                                    .formatted(sqlName, LATER_CLUSTER_VERSION))
+                                    .formatted(sqlName, ClusterFeature.BUILT_INS_3.since()))
                     .withHint("Upgrade all nodes first.");
         }
     }

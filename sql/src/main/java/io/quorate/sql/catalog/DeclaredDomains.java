@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.type.SqlType;
@@ -86,7 +87,7 @@ public final class DeclaredDomains {
         return found;
     }
 
-    /// Whether a descriptor needs [DomainType#NESTING_CLUSTER_VERSION].
+    /// Whether a descriptor needs [ClusterFeature#NESTED_DOMAINS].
     public static boolean areNestedIn(SchemaObjects objects) {
         return objects.types().values().stream().anyMatch(DeclaredDomains::nests)
                 || objects.tables().values().stream()

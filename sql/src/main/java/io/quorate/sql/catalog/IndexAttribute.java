@@ -1,22 +1,11 @@
 package io.quorate.sql.catalog;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.collation.IcuLocale;
 import java.util.List;
 
 /// An optional part of an [IndexDescriptor], which has at most one of each kind. Attributes refer to index columns by
 /// position, so a copy for another table keeps them as they are.
 public sealed interface IndexAttribute {
-    /// The first that stores attributes.
-    int CLUSTER_VERSION = 3;
-
-    static QuorateException clusterTooOld() {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "this kind of index needs cluster version " + CLUSTER_VERSION)
-                .withHint("Upgrade all nodes first.");
-    }
 
     /// Without what has no effect on the entries.
     default IndexAttribute withoutOptions() {

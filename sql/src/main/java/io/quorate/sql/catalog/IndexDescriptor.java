@@ -43,8 +43,6 @@ public record IndexDescriptor(
         State state,
         boolean nullsNotDistinct,
         List<IndexAttribute> attributes) {
-    /// The first that knows NULLS NOT DISTINCT.
-    public static final int NULLS_CLUSTER_VERSION = 3;
 
     /// How far a concurrent build or drop has come. Adjacent states may be in use at the same time.
     public enum State {
@@ -229,13 +227,6 @@ public record IndexDescriptor(
 
     public boolean offers(AccessMethod.Capability capability) {
         return method().offers(capability);
-    }
-
-    public static QuorateException clusterTooOld() {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "NULLS NOT DISTINCT needs cluster version " + NULLS_CLUSTER_VERSION)
-                .withHint("Upgrade all nodes first.");
     }
 
     public IndexDescriptor withState(State newState) {

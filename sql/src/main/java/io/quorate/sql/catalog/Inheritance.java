@@ -24,8 +24,6 @@ public record Inheritance(
         List<Integer> inheritedColumns,
         List<Link> links,
         List<Long> noInherit) {
-    /// Descriptors have more than [#NONE] only once this cluster version is active.
-    public static final int CLUSTER_VERSION = 3;
 
     public static final Inheritance NONE =
             new Inheritance(List.of(), null, null, List.of(), List.of(), List.of());

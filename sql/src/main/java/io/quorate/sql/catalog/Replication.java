@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// @param identities of the tables that do not have the default one, in order of the tables' oids
 public record Replication(
         Capture capture, List<Publication> publications, List<Identity> identities) {
-    public static final int CLUSTER_VERSION = 3;
 
     private static final Comparator<Identity> BY_TABLE =
             Comparator.comparingLong(Identity::relationOid);
@@ -63,15 +62,6 @@ public record Replication(
         publications =
                 publications.stream().sorted(Comparator.comparingLong(Publication::oid)).toList();
         identities = identities.stream().sorted(BY_TABLE).toList();
-    }
-
-    public static void requireClusterVersion(int active) {
-        if (active < CLUSTER_VERSION) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "logical replication needs cluster version " + CLUSTER_VERSION)
-                    .withHint("Upgrade all nodes first.");
-        }
     }
 
     public boolean isCapturing() {

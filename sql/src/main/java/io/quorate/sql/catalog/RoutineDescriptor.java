@@ -1,7 +1,5 @@
 package io.quorate.sql.catalog;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.Volatility;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +20,6 @@ public record RoutineDescriptor(
         boolean returnsSet,
         Body body,
         Attributes attributes) {
-    /// Routines are stored from this cluster version on.
-    public static final int CLUSTER_VERSION = 3;
 
     public static final float DEFAULT_COST = 100;
     public static final float DEFAULT_ROWS = 1_000;
@@ -125,13 +121,6 @@ public record RoutineDescriptor(
     }
 
     public record Setting(String name, String value) {}
-
-    public static QuorateException clusterTooOld() {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "functions and procedures need cluster version " + CLUSTER_VERSION)
-                .withHint("Upgrade all nodes first.");
-    }
 
     /// The parameters that identify it among its overloads.
     public List<Parameter> inputs() {

@@ -1,8 +1,6 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,18 +14,8 @@ import org.jspecify.annotations.Nullable;
 public record RowSecurity(boolean isEnabled, boolean isForced, List<PolicyDescriptor> policies) {
     public static final RowSecurity NONE = new RowSecurity(false, false, List.of());
 
-    /// Nodes of older versions cannot read a table that has any but [#NONE].
-    public static final int CLUSTER_VERSION = 3;
-
     public RowSecurity {
         policies = List.copyOf(policies);
-    }
-
-    public static QuorateException clusterTooOld() {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "row-level security needs cluster version " + CLUSTER_VERSION)
-                .withHint("Finish upgrading all nodes first.");
     }
 
     public @Nullable PolicyDescriptor policy(String name) {

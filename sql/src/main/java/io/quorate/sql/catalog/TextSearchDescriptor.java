@@ -1,7 +1,5 @@
 package io.quorate.sql.catalog;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import java.util.List;
 
 /// A user's text search configuration. Like an extension, it is part of its database's descriptor.
@@ -11,8 +9,6 @@ import java.util.List;
 public record TextSearchDescriptor(
         long oid, String name, long namespace, long owner, List<Mapping> mappings) {
     public static final String NOUN = "text search configuration";
-
-    private static final int CLUSTER_VERSION = 3;
 
     /// @param tokenType the parser's id
     /// @param dictionaries their oids, which are the same in every database; at least one
@@ -24,16 +20,6 @@ public record TextSearchDescriptor(
 
     public TextSearchDescriptor {
         mappings = List.copyOf(mappings);
-    }
-
-    /// Throws 0A000 if some node may not know such descriptors.
-    public static void requireClusterVersion(int active) {
-        if (active < CLUSTER_VERSION) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "a " + NOUN + " needs cluster version " + CLUSTER_VERSION)
-                    .withHint("Upgrade all nodes first.");
-        }
     }
 
     public String schemaIn(Schema schema) {

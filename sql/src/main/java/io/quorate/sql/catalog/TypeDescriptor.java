@@ -158,8 +158,6 @@ public sealed interface TypeDescriptor {
             long domain,
             @Nullable Collation collation)
             implements TypeDescriptor {
-        /// The first that knows domains over domains, in arrays and as attributes.
-        public static final int NESTING_CLUSTER_VERSION = 3;
 
         public DomainType {
             checks = List.copyOf(checks);
@@ -187,14 +185,6 @@ public sealed interface TypeDescriptor {
                 chain.add(each);
             }
             return chain.reversed();
-        }
-
-        public static QuorateException clusterTooOld() {
-            return new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "a domain inside another type needs cluster version "
-                                    + NESTING_CLUSTER_VERSION)
-                    .withHint("Upgrade all nodes first.");
         }
 
         public DomainType withBase(SqlType base) {

@@ -2,6 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
 import io.quorate.sql.type.Types;
@@ -13,9 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps built-in types, their constants and their trigger functions out of the catalog until every node can read a
 /// descriptor that has them.
 public final class TypeVersions {
-    public static final int CLUSTER_VERSION = 3;
 
-    /// The types that came with [#CLUSTER_VERSION].
+    /// The types that came with [ClusterFeature#BUILT_INS_3].
     private static final Set<Integer> LATER =
             Set.of(
                     TextSearchTypes.TSVECTOR.oid(),
@@ -29,7 +29,7 @@ public final class TypeVersions {
     private TypeVersions() {}
 
     public static void check(TableDescriptor table, int clusterVersion) {
-        if (clusterVersion < CLUSTER_VERSION) {
+        if (!ClusterFeature.BUILT_INS_3.isActiveAt(clusterVersion)) {
             for (ColumnDescriptor column : table.columns()) {
                 check(column.type());
                 checkConstants(column.defaultSql());
@@ -46,14 +46,14 @@ public final class TypeVersions {
     }
 
     public static void check(ViewDescriptor view, int clusterVersion) {
-        if (clusterVersion < CLUSTER_VERSION) {
+        if (!ClusterFeature.BUILT_INS_3.isActiveAt(clusterVersion)) {
             check(view.asTable(), clusterVersion);
             checkConstants(view.query().sql());
         }
     }
 
     public static void check(TypeDescriptor type, int clusterVersion) {
-        if (clusterVersion < CLUSTER_VERSION) {
+        if (!ClusterFeature.BUILT_INS_3.isActiveAt(clusterVersion)) {
             check(type.type());
             if (type instanceof TypeDescriptor.DomainType domain) {
                 checkConstants(domain.defaultSql());
@@ -92,7 +92,7 @@ public final class TypeVersions {
         }
     }
 
-    /// Throws if it is or contains a type that came with [#CLUSTER_VERSION].
+    /// Throws if it is or contains a type that came with [ClusterFeature#BUILT_INS_3].
     public static void check(SqlType type) {
         SqlType element = type.element();
         if (element != null) {
@@ -107,7 +107,7 @@ public final class TypeVersions {
     public static QuorateException clusterTooOld(String what) {
         return new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
-                        what + " needs cluster version " + CLUSTER_VERSION)
+                        what + " needs cluster version " + ClusterFeature.BUILT_INS_3.since())
                 .withHint("Upgrade all nodes first.");
     }
 }

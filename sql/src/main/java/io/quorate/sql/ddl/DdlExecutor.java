@@ -2,6 +2,7 @@ package io.quorate.sql.ddl;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Hierarchy;
@@ -227,7 +228,7 @@ public final class DdlExecutor {
         Partitioning parts = PartitionBounds.partitioning(by, table, session);
         boolean shares = !session.changes().allowsInheritance();
         if (shares && parts.strategy() == Partitioning.Strategy.HASH) {
-            throw DdlErrors.needsInheritance("hash partitioning");
+            throw ClusterFeature.INHERITANCE.refusal("hash partitioning");
         }
         TableDescriptor parted =
                 shares

@@ -3,12 +3,12 @@ package io.quorate.sql.ddl;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.database.Databases;
@@ -67,7 +67,7 @@ public final class DdlStatements {
 
     /// Runs a statement on tables, other objects or roles, or ADMIN UPGRADE. Returns the command tag.
     public String run(Statement statement, DdlStatementSession session) {
-        if (session.clusterVersion() < DomainType.NESTING_CLUSTER_VERSION) {
+        if (!ClusterFeature.NESTED_DOMAINS.isActiveAt(session.clusterVersion())) {
             UserTypes.requireDomainArrays(statement, session);
         }
         return keepingRowTypes(

@@ -7,8 +7,6 @@ import io.quorate.common.env.Network.Service;
 
 /// How ALTER NODE tells a node to drain or to resume (docs/internals/rpc.md).
 public final class DrainWire {
-    /// A node serves it if its release supports this cluster version, active or not: drains matter in a rolling upgrade.
-    public static final int FIRST_CLUSTER_VERSION = 3;
 
     /// A drain admits connections with this `application_name` and does not wait for them, so that the command line can watch
     /// or cancel it on the node itself.

@@ -8,13 +8,13 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Parallel;
 import io.quorate.common.metrics.Event;
+import io.quorate.common.version.ClusterFeature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
 /// Gathers the recent events of all nodes. Needs no majority.
 public final class ClusterEvents {
-    private static final int FIRST_CLUSTER_VERSION = 3;
     private static final long CALL_NANOS = 1_000_000_000L;
     private static final Service<Boolean, List<Event>> SERVICE =
             new Service<>(
@@ -34,7 +34,7 @@ public final class ClusterEvents {
     /// Newest first, of the nodes that answer within a second.
     public List<Event> all() {
         List<NodeId> asked =
-                env.clusterVersion() >= FIRST_CLUSTER_VERSION ? nodes.get() : List.of(env.node());
+                ClusterFeature.EVENTS.isActive(env) ? nodes.get() : List.of(env.node());
         List<List<Event>> lists = Parallel.map(env, SERVICE.name(), asked, this::of);
         Cancellation.check();
         return lists.stream()

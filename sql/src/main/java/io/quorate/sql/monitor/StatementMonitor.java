@@ -5,6 +5,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.metrics.Latency;
+import io.quorate.common.version.ClusterFeature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class StatementMonitor {
                             }
                             return new StatementWire.Reply(
                                     reset == null ? table.totals() : List.of(),
-                                    env.clusterVersion() >= StatementWire.COUNTING_CLUSTER_VERSION);
+                                    ClusterFeature.ROUND_TRIP_COUNTS.isActive(env));
                         });
     }
 

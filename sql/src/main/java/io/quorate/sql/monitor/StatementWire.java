@@ -19,9 +19,6 @@ final class StatementWire {
     /// Of a reply with round trips.
     private static final int COUNTING_VERSION = 2;
 
-    /// From which on replies have round trips.
-    static final int COUNTING_CLUSTER_VERSION = 3;
-
     private StatementWire() {}
 
     /// @param reset the entries to remove; null to list all instead

@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.api.Session.Notification;
@@ -49,9 +50,6 @@ final class NotificationLog {
 
     /// How long a commit may take without a marker, plus the same seconds.
     private static final long PROMPT_MILLIS = 250;
-
-    /// From this cluster version on, all nodes write markers.
-    private static final int MARKERS_VERSION = 3;
 
     private static final long BYTES_PER_SECOND = 256 << 10;
 
@@ -156,7 +154,7 @@ final class NotificationLog {
         ///
         /// The first call only finds the starting point, and its result is to be ignored.
         List<Entry> next() {
-            boolean hasMarkers = env.clusterVersion() >= MARKERS_VERSION;
+            boolean hasMarkers = ClusterFeature.NOTIFICATION_MARKERS.isActive(env);
             Transaction transaction = begin(true);
             try {
                 Timestamp snapshot = transaction.readTimestamp();

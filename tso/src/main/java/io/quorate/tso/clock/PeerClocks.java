@@ -5,6 +5,7 @@ import io.quorate.common.env.Network.Topic;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock.Offsets;
@@ -29,9 +30,6 @@ import org.slf4j.LoggerFactory;
 /// Readings are carried forward by this node's monotonic clock, so a step of its own wall clock changes none.
 public final class PeerClocks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerClocks.class);
-
-    /// The cluster version that has clock probes and the [ClockHistory].
-    private static final int CLUSTER_VERSION = 3;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long INTERVAL_NANOS = 1_000 * NANOS_PER_MILLI;
@@ -79,7 +77,7 @@ public final class PeerClocks implements AutoCloseable {
 
     /// Whether every node runs a release that answers probes and reads the history.
     public boolean isActive() {
-        return env.clusterVersion() >= CLUSTER_VERSION;
+        return ClusterFeature.CLOCK_PROBES.isActive(env);
     }
 
     /// The cluster's wall time, as well as it is known.

@@ -7,6 +7,7 @@ import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
@@ -110,7 +111,7 @@ public final class SnapshotReader {
     /// @param seen no commit at or below it appears afterwards
     public static @Nullable List<@Nullable ByteSlice> newest(
             RegionCalls calls, ByteSlice key, Timestamp seen) {
-        if (calls.env().clusterVersion() < NewestRead.CLUSTER_VERSION) {
+        if (!ClusterFeature.NEWEST_READ.isActive(calls.env())) {
             return null;
         }
         SendResult sent =

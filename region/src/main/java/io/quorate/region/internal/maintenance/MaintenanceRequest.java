@@ -18,7 +18,6 @@ import io.quorate.region.codec.RegionCodecs;
 /// What a store is asked to do for its upkeep, from cluster version 3 on. The bytes are described in
 /// `docs/internals/rpc.md`.
 public sealed interface MaintenanceRequest {
-    int CLUSTER_VERSION = 3;
 
     Service<MaintenanceRequest, Reply> SERVICE =
             new Service<>(

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.QuorateSql;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
@@ -76,7 +77,7 @@ public final class BackupScheduler implements AutoCloseable {
         long pollNanos = Math.min(POLL_MILLIS_MAX, retryMillis) * NANOS_PER_MILLI;
         boolean hasWarned = false;
         while (!closing.isCancelled()) {
-            if (env.clusterVersion() >= ScheduleState.CLUSTER_VERSION) {
+            if (ClusterFeature.SCHEDULED_BACKUPS.isActive(env)) {
                 env.tasks().attempt("backup-schedule", this::round);
             } else if (!hasWarned) {
                 hasWarned = true;

@@ -15,7 +15,6 @@ import java.time.Duration;
 /// @param runner identifies the run that holds the lease; 0 if none does
 /// @param busyUntilMillis no run begins before it: the end of the lease, or of the pause after a failure
 record ScheduleState(long createdMillis, Taken last, long runner, long busyUntilMillis) {
-    static final int CLUSTER_VERSION = 3;
 
     private static final int VERSION = 1;
 

@@ -3,6 +3,7 @@ package io.quorate.sql.catalog.collation;
 import com.ibm.icu.util.ULocale;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -162,7 +163,7 @@ public final class Collations {
                                         describe(other, schema).name()));
     }
 
-    /// Whether the objects need [Collation#CLUSTER_VERSION].
+    /// Whether the objects need [ClusterFeature#COLLATIONS].
     public static boolean occurIn(SchemaObjects objects) {
         return !objects.collations().isEmpty()
                 || objects.tables().values().stream().anyMatch(Collations::occurIn)

@@ -12,8 +12,6 @@ import io.quorate.txn.api.Transaction;
 /// The collector and a change that names existing storage both write this key, each on condition that it is unchanged since
 /// they read it. So either the collector sees the new catalog, or the change sees the decision.
 public final class DestroyedStorage {
-    /// The first cluster version in which every collector records its decisions.
-    public static final int CLUSTER_VERSION = 3;
 
     static final ByteSlice KEY = ByteSlice.utf8("mk");
     private static final int FORM = 1;

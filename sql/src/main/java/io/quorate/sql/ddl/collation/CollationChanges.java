@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.collation.Collations;
@@ -41,7 +42,7 @@ public record CollationChanges(DdlSession session) {
     public void create(ObjectStatement.CreateCollation statement, String namespace) {
         SchemaTransaction changes = session.changes();
         if (!changes.allowsCollations()) {
-            throw Collation.clusterTooOld();
+            throw ClusterFeature.COLLATIONS.refusal();
         }
         refuseTemporary(namespace);
         String name = statement.name().last();

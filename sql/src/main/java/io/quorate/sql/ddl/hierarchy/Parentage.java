@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.hierarchy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
@@ -45,7 +46,7 @@ public final class Parentage {
     public List<TableDescriptor> parentsOf(CreateTable statement, String schema) {
         TableStatement.PartitionOf of = statement.partitionOf();
         if (!statement.inherits().isEmpty() && !changes.allowsInheritance()) {
-            throw DdlErrors.needsInheritance("INHERITS");
+            throw ClusterFeature.INHERITANCE.refusal("INHERITS");
         }
         if (!statement.inherits().isEmpty() && statement.partitionBy() != null) {
             throw new QuorateException(
@@ -270,7 +271,7 @@ public final class Parentage {
 
     public void inherit(TableDescriptor found, AlterAction.Inherit inherit) {
         if (!changes.allowsInheritance()) {
-            throw DdlErrors.needsInheritance("INHERIT");
+            throw ClusterFeature.INHERITANCE.refusal("INHERIT");
         }
         if (found.inheritance().isPartition()
                 || found.isPartitioned()

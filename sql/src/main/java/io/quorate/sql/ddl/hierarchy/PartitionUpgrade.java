@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.hierarchy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
@@ -14,7 +15,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.backfill.Backfill;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -54,7 +54,7 @@ public final class PartitionUpgrade {
     /// The tables of the session's database that are still in shared storage.
     public static List<TableDescriptor> pending(DdlSession session) {
         if (!session.changes().allowsInheritance()) {
-            throw DdlErrors.needsInheritance(COMMAND);
+            throw ClusterFeature.INHERITANCE.refusal(COMMAND);
         }
         return session.changes().known().tables().stream()
                 .filter(table -> table.partitioning() != null)

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.policy;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
@@ -198,7 +199,7 @@ public final class PolicyChanges {
 
     private TableDescriptor supported(TableDescriptor table, int position) {
         if (!changes.allowsRowSecurity()) {
-            throw RowSecurity.clusterTooOld();
+            throw ClusterFeature.ROW_SECURITY.refusal();
         }
         // It has no owner, and all roles of its session have all rights on it.
         if (changes.temporary().has(table)) {
@@ -217,7 +218,7 @@ public final class PolicyChanges {
                     "permission denied: \"" + relation.name() + "\" is a system catalog");
         }
         if (relation instanceof TablePart && !changes.allowsRowSecurity()) {
-            throw RowSecurity.clusterTooOld();
+            throw ClusterFeature.ROW_SECURITY.refusal();
         }
         if (!(relation instanceof TableDescriptor table) || table.query() != null) {
             throw new QuorateException(

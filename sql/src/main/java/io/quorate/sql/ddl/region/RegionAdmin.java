@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.region.api.KeyRange;
@@ -48,7 +49,6 @@ public final class RegionAdmin {
 
     private static final int RANDOM_KEYS_MAX = 1_000;
     private static final int SPLIT_TRIES = 5;
-    private static final int UNPIN_CLUSTER_VERSION = 3;
 
     private final Env env;
     private final RegionClient client;
@@ -121,14 +121,9 @@ public final class RegionAdmin {
                 regionsOf(ranges).stream().map(region -> new Move(region, target)).toList();
         if (node != null) {
             carryOut(moves, session);
-        } else if (env.clusterVersion() >= UNPIN_CLUSTER_VERSION) {
-            moves.forEach(this::ask);
         } else {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "TRANSFER LEADER TO DEFAULT needs cluster version "
-                                    + UNPIN_CLUSTER_VERSION)
-                    .withHint("Upgrade all nodes first.");
+            ClusterFeature.LEADER_UNPINNING.require(env);
+            moves.forEach(this::ask);
         }
     }
 

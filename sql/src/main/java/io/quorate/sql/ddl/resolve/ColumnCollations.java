@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.resolve;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
@@ -87,7 +88,7 @@ public final class ColumnCollations {
 
     private static void requireOlder(QualifiedName written) {
         if (!Collations.isOlderName(written.last())) {
-            throw Collation.clusterTooOld();
+            throw ClusterFeature.COLLATIONS.refusal();
         }
     }
 }

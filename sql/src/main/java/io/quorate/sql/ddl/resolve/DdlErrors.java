@@ -26,13 +26,6 @@ public final class DdlErrors {
                 ErrorCode.INVALID_SCHEMA_NAME, "schema \"" + name + "\" does not exist");
     }
 
-    /// For what only [io.quorate.sql.catalog.Inheritance] can store.
-    public static QuorateException needsInheritance(String feature) {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED, feature + " needs cluster version 3")
-                .withHint("Finish upgrading all nodes first.");
-    }
-
     /// DETACH CONCURRENTLY detaches in its first step, so nothing is ever left to FINALIZE.
     public static QuorateException noPendingDetach(String partition) {
         return new QuorateException(

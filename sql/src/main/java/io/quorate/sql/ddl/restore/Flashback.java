@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.restore;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Derived;
@@ -11,7 +12,6 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.ddl.backfill.KeyCopies;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
@@ -51,13 +51,7 @@ public final class Flashback {
     ///
     /// @param at the timestamp of AS OF SYSTEM TIME; null for the other forms
     public String run(UtilityStatement.Flashback statement, @Nullable Timestamp at) {
-        if (history.schemas().env().clusterVersion() < DestroyedStorage.CLUSTER_VERSION) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "FLASHBACK TABLE needs cluster version "
-                                    + DestroyedStorage.CLUSTER_VERSION)
-                    .withHint("Upgrade all nodes first.");
-        }
+        ClusterFeature.DESTROYED_STORAGE.require(history.schemas().env(), "FLASHBACK TABLE");
         CrossDatabaseNames.refuseIn(statement, changes.known());
         for (QualifiedName name : statement.tables()) {
             String schema = ObjectNames.schemaOf(name);

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.routine;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.bind.routine.RoutineLookup;
@@ -118,8 +119,8 @@ public final class RoutineChanges {
     }
 
     private String schemaFor(QualifiedName name) {
-        if (session.clusterVersion() < RoutineDescriptor.CLUSTER_VERSION) {
-            throw RoutineDescriptor.clusterTooOld();
+        if (!ClusterFeature.ROUTINES.isActiveAt(session.clusterVersion())) {
+            throw ClusterFeature.ROUTINES.refusal();
         }
         changes.known().refuseOtherDatabase(name.parts());
         privileges.requireCreate(Persistence.PERMANENT, name);

@@ -11,6 +11,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
@@ -52,8 +53,6 @@ public final class SchemaManager {
     private static final long NOTIFY_NANOS = 100_000_000L;
 
     private static final int LEASE_TRIES = 3;
-
-    private static final int DELEGATING_CLUSTER_VERSION = 3;
 
     static final Service<Long, Boolean> CHANGED =
             new Service<>("schema-changed", new LongCodec(), new BooleanCodec());
@@ -292,7 +291,7 @@ public final class SchemaManager {
 
     /// @param answer whether the node leaves the transfer of its leases to this one; completed already if it is too late
     private void tell(NodeId node, long version, Promise<Boolean> answer) {
-        boolean delegates = env.clusterVersion() >= DELEGATING_CLUSTER_VERSION;
+        boolean delegates = ClusterFeature.LEASE_DELEGATION.isActive(env);
         boolean isLeftHere =
                 env.network()
                                         .call(

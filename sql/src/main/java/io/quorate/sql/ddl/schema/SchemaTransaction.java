@@ -4,12 +4,12 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -32,7 +32,6 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.store.CatalogWriter;
-import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.load.PageWriter;
@@ -45,7 +44,6 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Dependencies;
-import io.quorate.sql.type.collation.Collation;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
@@ -360,9 +358,7 @@ public final class SchemaTransaction {
     }
 
     public void requireNestedDomains() {
-        if (manager.env().clusterVersion() < TypeDescriptor.DomainType.NESTING_CLUSTER_VERSION) {
-            throw TypeDescriptor.DomainType.clusterTooOld();
-        }
+        ClusterFeature.NESTED_DOMAINS.require(manager.env());
     }
 
     public void requireKnownEverywhere(AvailableExtension extension) {
@@ -370,29 +366,25 @@ public final class SchemaTransaction {
     }
 
     public void requireNullsNotDistinct() {
-        if (manager.env().clusterVersion() < IndexDescriptor.NULLS_CLUSTER_VERSION) {
-            throw IndexDescriptor.clusterTooOld();
-        }
+        ClusterFeature.NULLS_NOT_DISTINCT.require(manager.env());
     }
 
     public void requireIndexAttributes() {
-        if (manager.env().clusterVersion() < IndexAttribute.CLUSTER_VERSION) {
-            throw IndexAttribute.clusterTooOld();
-        }
+        ClusterFeature.INDEX_ATTRIBUTES.require(manager.env());
     }
 
     public boolean allowsCollations() {
-        return manager.env().clusterVersion() >= Collation.CLUSTER_VERSION;
+        return ClusterFeature.COLLATIONS.isActive(manager.env());
     }
 
     /// Whether descriptors may have an [Inheritance].
     public boolean allowsInheritance() {
-        return manager.env().clusterVersion() >= Inheritance.CLUSTER_VERSION;
+        return ClusterFeature.INHERITANCE.isActive(manager.env());
     }
 
     /// Whether descriptors may have [RowSecurity].
     public boolean allowsRowSecurity() {
-        return manager.env().clusterVersion() >= RowSecurity.CLUSTER_VERSION;
+        return ClusterFeature.ROW_SECURITY.isActive(manager.env());
     }
 
     /// As [#takeOver], for tables whose rows do not matter any more.
@@ -664,7 +656,7 @@ public final class SchemaTransaction {
     }
 
     public void put(TextSearchDescriptor configuration) {
-        TextSearchDescriptor.requireClusterVersion(manager.env().clusterVersion());
+        ClusterFeature.TEXT_SEARCH_CONFIGURATIONS.require(manager.env());
         put(known().database().with(configuration));
     }
 
@@ -677,7 +669,7 @@ public final class SchemaTransaction {
 
     public void put(Replication replication) {
         if (!replication.equals(known().replication())) {
-            Replication.requireClusterVersion(manager.env().clusterVersion());
+            ClusterFeature.LOGICAL_REPLICATION.require(manager.env());
             put(known().database().with(replication));
         }
     }
@@ -789,7 +781,7 @@ public final class SchemaTransaction {
                 pin.requireReadsValidIn(overlay.base());
             }
             publisher.awaitEveryoneAt(overlay.base().version());
-            if (manager.env().clusterVersion() >= DestroyedStorage.CLUSTER_VERSION) {
+            if (ClusterFeature.DESTROYED_STORAGE.isActive(manager.env())) {
                 storageChanges.beforeCommit(overlay.base(), overlay.working(), transaction, reader);
             }
             result = overlay.writeTo(transaction, reader.readTimestamp());

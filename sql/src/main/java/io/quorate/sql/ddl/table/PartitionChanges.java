@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -96,7 +97,7 @@ public final class PartitionChanges {
         if (of.bound() instanceof TableStatement.PartitionBound.Hash
                 || (statement.partitionBy() != null
                         && statement.partitionBy().strategy().equals("hash"))) {
-            throw DdlErrors.needsInheritance("hash partitioning");
+            throw ClusterFeature.INHERITANCE.refusal("hash partitioning");
         }
         PartitionBounds bounds = new PartitionBounds(now.table(), now.parts(), session);
         String name = statement.name().last();

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
@@ -448,7 +449,7 @@ public final class TableBuilder {
 
     private void requireInheritance() {
         if (!session.changes().allowsInheritance()) {
-            throw DdlErrors.needsInheritance("NO INHERIT");
+            throw ClusterFeature.INHERITANCE.refusal("NO INHERIT");
         }
     }
 

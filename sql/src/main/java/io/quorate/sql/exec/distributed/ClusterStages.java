@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.exec.distributed.StagedQuery.Share;
@@ -94,8 +95,7 @@ public final class ClusterStages implements Stages {
     public @Nullable RowSource run(
             PlanNode.Staged part, Gateway gateway, ExecutionContext context) {
         long fileBytesMax = context.workspace().fileQuota().bytesMax();
-        if (fileBytesMax != FileQuota.UNLIMITED
-                && env.clusterVersion() < StageWire.FILE_LIMIT_CLUSTER_VERSION) {
+        if (fileBytesMax != FileQuota.UNLIMITED && !ClusterFeature.STAGE_FILE_LIMIT.isActive(env)) {
             return null;
         }
         int tasks = TableShares.TASKS_PER_NODE * nodes.all().size();

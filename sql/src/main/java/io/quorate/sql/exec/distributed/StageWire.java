@@ -21,9 +21,6 @@ final class StageWire {
     static final Service<StageRequest, StageReply> SERVICE =
             new Service<>("stages", new Requests(), new Replies());
 
-    /// From this cluster version on a task can be given a limit on its files.
-    static final int FILE_LIMIT_CLUSTER_VERSION = 3;
-
     private static final int VERSION = 1;
 
     private StageWire() {}

@@ -29,8 +29,6 @@ import java.util.function.Supplier;
 
 /// The service of forwarded statements (docs/internals/rpc.md).
 public final class ForwardWire {
-    /// The first cluster version whose nodes serve it.
-    static final int CLUSTER_VERSION = 3;
 
     /// After this long the gateway goes on without an answer.
     public static final long CALL_NANOS = 2_000_000_000L;

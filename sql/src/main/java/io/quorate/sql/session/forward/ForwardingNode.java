@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.txn.internal.LeafTransactions;
 import java.util.List;
@@ -43,7 +44,7 @@ public final class ForwardingNode {
     boolean isEnabled() {
         return leaves != null
                 && !env.network().isDirect()
-                && env.clusterVersion() >= ForwardWire.CLUSTER_VERSION;
+                && ClusterFeature.FORWARDING.isActive(env);
     }
 
     Env env() {

@@ -2,6 +2,7 @@ package io.quorate.sql.session.replication;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Publication;
@@ -64,7 +65,7 @@ public final class SessionSlots implements AutoCloseable {
     /// consistent point: it streams exactly the commits that the snapshot there does not see.
     Slot create(String name, String plugin, boolean isTemporary) {
         requirePrivilege();
-        Replication.requireClusterVersion(services.env().clusterVersion());
+        ClusterFeature.LOGICAL_REPLICATION.require(services.env());
         checkName(name);
         if (!plugin.equals(Slot.PLUGIN)) {
             throw new QuorateException(

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings that hold for the whole cluster. ALTER SYSTEM stores them in the catalog, and sessions can only read them.
 public final class ClusterSettings {
-    /// The first that stores them.
-    public static final int CLUSTER_VERSION = 3;
 
     private static final String HISTORY_RETENTION = "history_retention";
 
@@ -56,12 +54,5 @@ public final class ClusterSettings {
     public static long historyRetentionMillis(Catalog catalog) {
         String value = catalog.settings().get(HISTORY_RETENTION);
         return value == null ? 0 : RETENTION.amount(value) * 1_000;
-    }
-
-    public static QuorateException clusterTooOld() {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "settings of ALTER SYSTEM need cluster version " + CLUSTER_VERSION)
-                .withHint("Upgrade all nodes first.");
     }
 }

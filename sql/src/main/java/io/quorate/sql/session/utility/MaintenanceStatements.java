@@ -1,11 +1,9 @@
 package io.quorate.sql.session.utility;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.internal.maintenance.Compaction;
-import io.quorate.region.internal.maintenance.MaintenanceRequest;
 import io.quorate.region.internal.maintenance.ReplicaCheck;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.Schema;
@@ -66,14 +64,7 @@ final class MaintenanceStatements {
     }
 
     private List<KeyRange> rangesOf(@Nullable QualifiedName table, String command) {
-        if (services.env().clusterVersion() < MaintenanceRequest.CLUSTER_VERSION) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            command
-                                    + " needs cluster version "
-                                    + MaintenanceRequest.CLUSTER_VERSION)
-                    .withHint("Upgrade all nodes first.");
-        }
+        ClusterFeature.STORE_MAINTENANCE.require(services.env(), command);
         Schema schema = session.schema();
         return RegionListing.rangesOf(
                 table == null ? null : session.requireRelation(table, schema), schema);

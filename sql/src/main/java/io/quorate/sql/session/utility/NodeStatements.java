@@ -6,6 +6,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.NodeHealth;
@@ -114,7 +115,7 @@ final class NodeStatements {
         if (node == null || !node.isMember()) {
             throw undefined(drain.node());
         }
-        if (node.versions().newest() < DrainWire.FIRST_CLUSTER_VERSION) {
+        if (!ClusterFeature.DRAIN.isSupportedBy(node.versions())) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "the release of node " + drain.node() + " cannot drain")

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session.TransactionStatus;
@@ -48,7 +49,6 @@ import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
-import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.type.SqlType;
@@ -390,9 +390,7 @@ public final class StatementDispatcher implements ClientStatements {
         }
         Map<String, @Nullable String> changed =
                 settings.changedInCluster(statement.change(), services.schemas().catalog());
-        if (services.env().clusterVersion() < ClusterSettings.CLUSTER_VERSION) {
-            throw ClusterSettings.clusterTooOld();
-        }
+        ClusterFeature.CLUSTER_SETTINGS.require(services.env());
         return runner.changeSchema(() -> {
             changed.forEach(transactions.changes()::putSetting);
             return "ALTER SYSTEM";

@@ -15,9 +15,6 @@ public record Collation(long oid, @Nullable IcuLocale locale) {
     public static final Collation DEFAULT = new Collation(100, null);
     public static final Collation C = new Collation(950, null);
 
-    /// The first that stores collations.
-    public static final int CLUSTER_VERSION = 3;
-
     /// Whether values of the type have a collation.
     public static boolean appliesTo(SqlType type) {
         SqlType element = type.element();
@@ -44,12 +41,5 @@ public record Collation(long oid, @Nullable IcuLocale locale) {
         return new QuorateException(
                 ErrorCode.DATATYPE_MISMATCH,
                 "collations are not supported by type " + type.withTypmod(-1).format());
-    }
-
-    public static QuorateException clusterTooOld() {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "collations need cluster version " + CLUSTER_VERSION)
-                .withHint("Upgrade all nodes first.");
     }
 }

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.io.TempDir;
 /// Nodes of the previous release cannot read the objects of cluster version 3. While version 2 is active, neither DDL
 /// nor a restore may store one.
 final class ClusterVersionTest {
-    private static final String ROUTINES = "functions and procedures need";
+    private static final String ROUTINES = "a function or procedure needs";
     private static final String ROW_SECURITY = "row-level security needs";
     private static final String NULLS = "NULLS NOT DISTINCT needs";
     private static final String DOMAINS = "a domain inside another type needs";
 
     private static final String QUERIES = "type tsquery needs";
     private static final String NUMNODE = "function numnode needs";
-    private static final String COLLATIONS = "collations need";
+    private static final String COLLATIONS = "a collation needs";
     private static final String BASE =
             "CREATE SCHEMA s; CREATE TABLE s.t (k int); CREATE DOMAIN s.d AS int; ";
 

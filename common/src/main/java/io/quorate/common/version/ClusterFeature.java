@@ -1,0 +1,102 @@
+package io.quorate.common.version;
+
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+
+/// The messages and stored formats that some supported release lacks, each with its first cluster version.
+///
+/// A node reads a feature's format at once, and writes it only when the feature is active. Add a new feature at the
+/// end, with the newest version of [VersionRange#SUPPORTED]. See `docs/internals/rpc.md`.
+public enum ClusterFeature {
+    REPLICA_HEALTH(3, "a report on the health of replicas"),
+    STORED_LEADER_PINS(3, "the file of pinned leaders"),
+    USAGE_PLACEMENT(3, "placement by resource usage"),
+    RECORDED_CLOSED_TIMESTAMPS(3, "a recorded closed timestamp"),
+    LOCK_FILES(3, "a log entry with a file of locks"),
+    FRESH_COMMIT(3, "a commit timestamp drawn by the region's leader"),
+    NEWEST_READ(3, "a read without a timestamp"),
+    STORE_MAINTENANCE(3, "a maintenance request to a store"),
+    META_LEADER_TRANSFER(3, "a transfer of the meta group's leader"),
+    CLOCK_PROBES(3, "a clock probe"),
+    SCHEDULED_BACKUPS(3, "a scheduled backup"),
+    EVENTS(3, "the log of cluster events"),
+    DRAIN(3, "draining a node"),
+    ROUND_TRIP_COUNTS(3, "a count of round trips"),
+    FORWARDING(3, "a forwarded statement"),
+    STAGE_FILE_LIMIT(3, "a limit on the temporary files of a stage"),
+    NOTIFICATION_MARKERS(3, "a marker in the notification log"),
+    LEASE_DELEGATION(3, "a delegated schema lease"),
+    LEADER_UNPINNING(3, "TRANSFER LEADER TO DEFAULT"),
+    DESTROYED_STORAGE(3, "a record of destroyed storage"),
+    INDEX_ATTRIBUTES(3, "this kind of index"),
+    NULLS_NOT_DISTINCT(3, "NULLS NOT DISTINCT"),
+    INHERITANCE(3, "a table with a parent table"),
+    LOGICAL_REPLICATION(3, "logical replication"),
+    ROUTINES(3, "a function or procedure"),
+    ROW_SECURITY(3, "row-level security"),
+    TEXT_SEARCH_CONFIGURATIONS(3, "a text search configuration"),
+    NESTED_DOMAINS(3, "a domain inside another type"),
+    CLUSTER_SETTINGS(3, "a setting of ALTER SYSTEM"),
+    COLLATIONS(3, "a collation"),
+    BUILT_INS_3(3, "a built-in object of 0.3.0"),
+
+    BUILT_INS_4(4, "a built-in object that 0.3.0 lacks"),
+    ;
+
+    private final int since;
+    private final String description;
+
+    /// @param description a noun in the singular, which names the feature in an error
+    ClusterFeature(int since, String description) {
+        this.since = since;
+        this.description = description;
+    }
+
+    /// The first cluster version that has the feature.
+    public int since() {
+        return since;
+    }
+
+    /// Whether all members understand the feature. Once true, it stays true.
+    public boolean isActive(Env env) {
+        return isActiveAt(env.clusterVersion());
+    }
+
+    public boolean isActiveAt(int clusterVersion) {
+        return clusterVersion >= since;
+    }
+
+    /// Whether one node's release understands the feature, active or not. For requests that must work during a rolling
+    /// upgrade, and that store nothing.
+    public boolean isSupportedBy(VersionRange release) {
+        return release.newest() >= since;
+    }
+
+    /// Throws 0A000 unless the feature is active.
+    public void require(Env env) {
+        require(env, description);
+    }
+
+    /// Throws 0A000 unless the feature is active.
+    ///
+    /// @param subject the statement or object that needs the feature
+    public void require(Env env, String subject) {
+        if (!isActive(env)) {
+            throw refusal(subject);
+        }
+    }
+
+    /// The error for a use of the feature before it is active.
+    public QuorateException refusal() {
+        return refusal(description);
+    }
+
+    public QuorateException refusal(String subject) {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        subject + " needs cluster version " + since)
+                .withHint("Upgrade all nodes first.");
+    }
+}
