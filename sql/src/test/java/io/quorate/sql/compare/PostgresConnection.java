@@ -48,8 +48,17 @@ public final class PostgresConnection implements Answer.Source {
 
     @Override
     public Answer ask(String sql) {
+        return ask(sql, "");
+    }
+
+    /// @param copyData the input of COPY FROM STDIN, or empty. The server discards it if the statement fails.
+    public Answer ask(String sql, String copyData) {
         try {
             send(new byte[] {'Q'}, (sql + '\0').getBytes(StandardCharsets.UTF_8));
+            if (!copyData.isEmpty()) {
+                send(new byte[] {'d'}, copyData.getBytes(StandardCharsets.UTF_8));
+                send(new byte[] {'c'}, new byte[0]);
+            }
             return read();
         } catch (IOException e) {
             throw new UncheckedIOException(sql, e);

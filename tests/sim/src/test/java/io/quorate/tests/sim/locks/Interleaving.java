@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
 /// `docs/internals/testing.md` has the notation.
 ///
 /// @param setup the lines before the first script of its file
-record Interleaving(String name, List<String> setup, List<String> lines) {
+public record Interleaving(String name, List<String> setup, List<String> lines) {
     static final Path FOLDER = Path.of("src/test/resources/interleavings");
 
     private static final String TITLE = "== ";
@@ -23,7 +24,7 @@ record Interleaving(String name, List<String> setup, List<String> lines) {
     private static final String OURS = "   ours";
 
     /// A database under test.
-    interface Database {
+    public interface Database {
         boolean isQuorate();
 
         /// @param number connections with different numbers should use different nodes
@@ -31,11 +32,14 @@ record Interleaving(String name, List<String> setup, List<String> lines) {
     }
 
     /// An answer is the rows of the last statement, or the SQLSTATE of the first that fails.
-    interface Connection {
+    public interface Connection {
         void send(String statements);
 
         /// Whether the answer has come, after letting a little time pass if not.
         boolean isDone();
+
+        /// Whether the answer comes within that time, which is simulated for Quorate.
+        boolean endsWithin(Duration time);
 
         /// Waits for the answer.
         String answer();
@@ -46,6 +50,16 @@ record Interleaving(String name, List<String> setup, List<String> lines) {
         default String ask(String statements) {
             send(statements);
             return answer();
+        }
+    }
+
+    /// A statement, and the data if it is `COPY t FROM STDIN < 1,2 3,4`.
+    record Request(String sql, String copyData) {
+        static Request parse(String statement) {
+            String[] parts = statement.split("(?<=FROM STDIN) < ", 2);
+            return new Request(
+                    parts[0],
+                    parts.length == 1 ? "" : parts[1].replace(',', '\t').replace(' ', '\n') + "\n");
         }
     }
 

@@ -25,13 +25,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Three simulated nodes, whose sessions a test drives step by step.
-final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
+public final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
     final SimWorld world;
     final Engines engines = new Engines();
     final Cluster cluster;
     private final Map<NodeId, Env> lives = new TreeMap<>();
 
-    SimulatedDatabase(long seed) {
+    public SimulatedDatabase(long seed) {
         this(seed, false);
     }
 
@@ -114,7 +114,13 @@ final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
         return answerOf(() -> {
             List<Object[]> rows = List.of();
             for (String statement : statements.split("; ", -1)) {
-                rows = sql.execute(statement);
+                Interleaving.Request request = Interleaving.Request.parse(statement);
+                if (request.copyData().isEmpty()) {
+                    rows = sql.execute(statement);
+                } else {
+                    sql.copyIn(request.sql(), request.copyData());
+                    rows = List.of();
+                }
             }
             return rows;
         });
@@ -164,7 +170,7 @@ final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
         }
     }
 
-    final class Session implements Interleaving.Connection {
+    public final class Session implements Interleaving.Connection {
         final Watcher client = new Watcher();
         private final Env env;
         private final SqlConversation sql;
@@ -188,7 +194,8 @@ final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
             return endsWithin(Duration.ofMillis(40));
         }
 
-        boolean endsWithin(Duration time) {
+        @Override
+        public boolean endsWithin(Duration time) {
             return world.runUntil(answer::isDone, time);
         }
 
