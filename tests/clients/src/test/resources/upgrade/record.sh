@@ -2,6 +2,8 @@
 # Records an upgrade fixture: data.zip, a three-node data directory, and reads.out, what the release
 # that wrote it answers to reads.sql. If the release has `quorate backup`, also backup.zip: a full
 # and an incremental backup of the same data. Needs psql and jar.
+# If the fixture has backup.key, the backups are encrypted with it. If it has slots.sql, the answers go
+# to slots.out, and the time to recorded-at: slots expire, so a test opens the data at that time.
 #
 # Usage: record.sh FIXTURE_DIRECTORY PORT COMMAND...
 # COMMAND is the `quorate` launcher of a build of that release.
@@ -25,6 +27,7 @@ start() {
 stop() { kill "-$1" "$server"; wait "$server" || true; server=; }
 backup=(true)
 if [[ $("$@" --help) == *backup* ]]; then backup=("$@" backup "$backups" --url "postgresql://127.0.0.1:$port"); fi
+if [ -f "$fixture/backup.key" ]; then backup+=(--backup-key-file "$fixture/backup.key"); fi
 
 start "$@"
 sql -f "$fixture/flushed.sql"
@@ -34,6 +37,10 @@ start "$@"
 sql -f "$fixture/logged.sql"
 "${backup[@]}" --incremental
 sql --echo-queries -f "$fixture/reads.sql" >"$fixture/reads.out"
+if [ -f "$fixture/slots.sql" ]; then
+    sql --echo-queries -f "$fixture/slots.sql" >"$fixture/slots.out"
+    date -u +%FT%TZ >"$fixture/recorded-at"
+fi
 stop KILL
 
 # Diagnostic logs name the machine, and no release reads them.

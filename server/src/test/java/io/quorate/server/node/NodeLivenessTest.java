@@ -3,6 +3,7 @@ package io.quorate.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.server.monitor.Health;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,7 +44,7 @@ class NodeLivenessTest {
             try (Connection observer = connect(first)) {
                 assertThat(nodes(observer, "cluster_version"))
                         .as("a new cluster")
-                        .containsOnly("3");
+                        .containsOnly(String.valueOf(VersionRange.SUPPORTED.newest()));
                 await(observer, "liveness", "live", "live", "starting");
                 Health health = first.monitor().overview(1).health();
                 assertThat(health.level()).isEqualTo(Health.Level.DEGRADED);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UpgradeTest {
     private static final Path FIRST = Path.of("src/test/resources/upgrade/0ce4d19f");
     private static final Path SECOND = Path.of("src/test/resources/upgrade/f66b74d9");
+    private static final Path THIRD = Path.of("src/test/resources/upgrade/0.3.0");
     private static final String CONNECT = "\\connect ";
 
     /// The id that `quorate start` gives its cluster.
@@ -119,7 +121,7 @@ class UpgradeTest {
         unpack(SECOND.resolve("data.zip"), data);
         try (LocalCluster cluster = start(data);
                 Connection connection = connect(cluster, 0)) {
-            servesSecondFixture(cluster);
+            servesObjectsOfSecondFixture(SECOND, cluster);
             assertThat(query(connection, "SHOW REGIONS FROM TABLE shop.orders"))
                     .anyMatch(region -> region.contains("|orders/10|orders/30|"));
             alters(connection);
@@ -134,12 +136,91 @@ class UpgradeTest {
         unpack(SECOND.resolve("backup.zip"), backups);
         try (LocalCluster cluster = start(data)) {
             command("restore", backups, cluster);
-            servesSecondFixture(cluster);
+            servesObjectsOfSecondFixture(SECOND, cluster);
         }
     }
 
-    private static void servesSecondFixture(LocalCluster cluster) throws IOException, SQLException {
-        readsAsRecorded(SECOND, cluster, 1);
+    @Test
+    void dataOfRelease030IsReadWrittenAndAltered(@TempDir Path data) throws Exception {
+        unpack(THIRD.resolve("data.zip"), data);
+        try (LocalCluster cluster = start(data);
+                Connection connection = connect(cluster, 0)) {
+            servesThirdFixture(cluster);
+            alters(connection);
+            checksTables(connection);
+        }
+    }
+
+    @Test
+    void encryptedBackupOfRelease030IsRestored(@TempDir Path data, @TempDir Path backups)
+            throws Exception {
+        unpack(THIRD.resolve("backup.zip"), backups);
+        try (LocalCluster cluster = start(data)) {
+            command(
+                    "restore",
+                    backups,
+                    cluster,
+                    "--backup-key-file=" + THIRD.resolve("backup.key"));
+            servesThirdFixture(cluster);
+        }
+    }
+
+    /// `slots.sql` omits the 32-bit transaction id of Begin messages, which is not stored.
+    @Test
+    void slotOfRelease030DeliversItsUnconsumedChanges(@TempDir Path data) throws Exception {
+        unpack(THIRD.resolve("data.zip"), data);
+        Instant recorded = Instant.parse(Files.readString(THIRD.resolve("recorded-at")).strip());
+        try (BackdatedCluster cluster =
+                        new BackdatedCluster(data, CLUSTER_ID, recorded.plusSeconds(60));
+                Connection connection = connect(cluster.port(), "routines?user=quorate")) {
+            assertThat(reads(THIRD.resolve("slots.sql"), cluster.port()))
+                    .containsExactlyElementsOf(Files.readAllLines(THIRD.resolve("slots.out")));
+            execute(connection, "TRUNCATE stock");
+            String consume =
+                    """
+                    SELECT string_agg(nullif(chr(get_byte(data, 0)), 'R'), '')
+                    FROM pg_logical_slot_get_binary_changes(
+                        'warehouse', NULL, NULL, 'proto_version', '1', 'publication_names', 'stocks')
+                    """;
+            assertThat(query(connection, consume)).containsExactly("BIIC" + "BUC" + "BDC" + "BTC");
+            assertThat(query(connection, consume)).containsExactly("null");
+        }
+    }
+
+    private static void servesThirdFixture(LocalCluster cluster) throws IOException, SQLException {
+        servesObjectsOfSecondFixture(THIRD, cluster);
+        try (Connection sales = connect(cluster, 1, "sales?user=quorate");
+                Connection routines = connect(cluster, 2, "routines?user=quorate")) {
+            execute(sales, "UPDATE note SET body = 'edited' WHERE id = 2");
+            assertThat(query(sales, "SELECT split_part(what, ' ', 1) FROM fired"))
+                    .containsExactlyInAnyOrder("edited", "counted", "checked", "always");
+            fails(sales, "23P01", "INSERT INTO reservation VALUES (1, '2030-01-02', NULL, 'c')");
+            fails(sales, "23505", "INSERT INTO note (id, body) VALUES (3, 'second null tag')");
+            fails(sales, "23503", "DELETE FROM shard WHERE id = 7");
+            execute(sales, "SET ROLE dump_reader");
+            assertThat(query(sales, "SELECT body FROM note")).containsExactly("mine");
+            runsStandardBodies(routines);
+        }
+    }
+
+    /// Also those that an index, a default, a check and a view call.
+    private static void runsStandardBodies(Connection connection) throws SQLException {
+        execute(connection, "CALL lib.put_part(5, 'Cam')", "CALL lib.put_part(2, 'Washer')");
+        assertThat(query(connection, "SELECT no > 4, doubled FROM part WHERE id = 5"))
+                .containsExactly("t|10");
+        assertThat(query(connection, "SELECT lib.remove_part(3)")).containsExactly("4");
+        assertThat(query(connection, "SELECT * FROM sized ORDER BY id"))
+                .containsExactly("2|washer|small|4", "4|axle|large|4", "5|cam|large|4");
+        fails(connection, "23505", "CALL lib.put_part(6, 'BOLT')");
+        fails(connection, "23514", "CALL lib.put_part(50, 'Shaft')");
+        fails(connection, "2BP01", "DROP FUNCTION lib.folded");
+        fails(connection, "2BP01", "ALTER TABLE stock DROP amount");
+        checksTables(connection);
+    }
+
+    private static void servesObjectsOfSecondFixture(Path fixture, LocalCluster cluster)
+            throws IOException, SQLException {
+        readsAsRecorded(fixture, cluster, 1);
         keepsLogins(cluster);
         try (Connection connection = connect(cluster, 2);
                 Connection sales = connect(cluster, 0, "sales?user=quorate")) {
@@ -186,11 +267,13 @@ class UpgradeTest {
         }
     }
 
-    private static void command(String name, Path backups, LocalCluster cluster) {
+    private static void command(
+            String name, Path backups, LocalCluster cluster, String... options) {
         StringWriter output = new StringWriter();
         String url = "postgresql://127.0.0.1:" + cluster.nodes().getFirst().port();
-        int status =
-                QuorateCommand.run(new PrintWriter(output), name, backups.toString(), "--url", url);
+        List<String> arguments = new ArrayList<>(List.of(name, backups.toString(), "--url", url));
+        arguments.addAll(List.of(options));
+        int status = QuorateCommand.run(new PrintWriter(output), arguments.toArray(String[]::new));
         assertThat(status).as("%s", output).isZero();
     }
 
@@ -378,20 +461,20 @@ class UpgradeTest {
                 .containsExactlyElementsOf(Files.readAllLines(fixture.resolve("reads.out"), UTF_8));
     }
 
-    /// Each query of `reads.sql`, followed by its rows.
     private static List<String> reads(Path fixture, LocalCluster cluster, int node)
             throws IOException, SQLException {
+        return reads(fixture.resolve("reads.sql"), cluster.nodes().get(node).port());
+    }
+
+    /// Each query of the script, followed by its rows.
+    private static List<String> reads(Path script, int port) throws IOException, SQLException {
         List<String> lines = new ArrayList<>();
-        Connection connection = connect(cluster, node);
+        Connection connection = connect(port, "quorate?user=quorate");
         try {
-            for (String sql : Files.readAllLines(fixture.resolve("reads.sql"), UTF_8)) {
+            for (String sql : Files.readAllLines(script, UTF_8)) {
                 if (sql.startsWith(CONNECT)) {
                     connection.close();
-                    connection =
-                            connect(
-                                    cluster,
-                                    node,
-                                    sql.substring(CONNECT.length()) + "?user=quorate");
+                    connection = connect(port, sql.substring(CONNECT.length()) + "?user=quorate");
                 } else {
                     lines.add(sql);
                     query(connection, sql)
@@ -433,7 +516,10 @@ class UpgradeTest {
     /// @param login the database and the parameters of the URL
     private static Connection connect(LocalCluster cluster, int node, String login)
             throws SQLException {
-        int port = cluster.nodes().get(node).port();
+        return connect(cluster.nodes().get(node).port(), login);
+    }
+
+    private static Connection connect(int port, String login) throws SQLException {
         Connection connection =
                 DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/" + login);
         execute(connection, "SET TimeZone = 'UTC'");
