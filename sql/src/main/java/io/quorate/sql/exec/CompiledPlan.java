@@ -135,7 +135,11 @@ public final class CompiledPlan {
         Run run =
                 physical.changesInWith()
                         ? Run.ofSeveralChanges(context, evaluators, operators)
-                        : new Run(context, evaluators, operators, new ConstraintChecks());
+                        : new Run(
+                                context,
+                                evaluators,
+                                operators,
+                                new ConstraintChecks(context.deferred()));
         if (physical.access().scans() > 1) {
             run.noteSeveralScans();
         }

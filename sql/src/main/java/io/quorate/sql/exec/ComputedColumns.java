@@ -27,7 +27,7 @@ public final class ComputedColumns {
 
     /// Sets them in a row of the table.
     public void fill(@Nullable Object[] row, ExecutionContext context) {
-        Frame frame = Operators.frame(context, evaluators, new ConstraintChecks());
+        Frame frame = Operators.frame(context, evaluators, new ConstraintChecks(null));
         for (PlanNode.GeneratedColumn column : columns) {
             if (column.hidden()) {
                 row[column.position()] = frame.evaluate(column.value(), row);

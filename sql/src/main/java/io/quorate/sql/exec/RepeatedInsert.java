@@ -3,6 +3,7 @@ package io.quorate.sql.exec;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.dml.ChangeOperator;
 import io.quorate.sql.exec.dml.ConstraintChecker;
 import io.quorate.sql.exec.dml.LoadingInsert;
@@ -17,9 +18,10 @@ import io.quorate.sql.plan.PlanNode;
 /// looked for in batches, and where they refer to each other, at the end. For one thread.
 public final class RepeatedInsert {
     private CompiledPlan plan;
-    private final ConstraintChecks checks = new ConstraintChecks();
+    private final ConstraintChecks checks;
 
-    public RepeatedInsert(CompiledPlan plan) {
+    public RepeatedInsert(CompiledPlan plan, DeferredChecks deferred) {
+        checks = new ConstraintChecks(deferred);
         this.plan = plan;
     }
 

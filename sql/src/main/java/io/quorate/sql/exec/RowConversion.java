@@ -31,7 +31,7 @@ public final class RowConversion {
 
     /// Answers the new row for an old one; 23502 and 23514 where it breaks a constraint.
     public UnaryOperator<@Nullable Object[]> in(ExecutionContext context) {
-        Frame frame = Operators.frame(context, evaluators, new ConstraintChecks());
+        Frame frame = Operators.frame(context, evaluators, new ConstraintChecks(null));
         return old -> {
             Cancellation.step();
             return convert(old, frame);

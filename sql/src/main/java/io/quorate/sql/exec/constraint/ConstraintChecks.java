@@ -121,6 +121,13 @@ public final class ConstraintChecks {
     /// Of the checks that were queued since the queues were last empty.
     private long queuedBytes;
 
+    /// Null if the statement defers nothing, and no statement writes inside it.
+    private final @Nullable DeferredChecks deferred;
+
+    public ConstraintChecks(@Nullable DeferredChecks deferred) {
+        this.deferred = deferred;
+    }
+
     /// What a pending check keeps alive.
     static long bytesOf(Pending check) {
         return HeapSize.MAP_ENTRY
@@ -170,7 +177,6 @@ public final class ConstraintChecks {
     }
 
     public void updated(
-            @Nullable DeferredChecks deferred,
             PlanNode.ChangedTable table,
             ByteSlice oldKey,
             ByteSlice newKey,
@@ -180,7 +186,7 @@ public final class ConstraintChecks {
         for (TableKeys.Reference reference : table.keys().references()) {
             // A pending check finds its row by key, so it has to follow a row that moves.
             if (differ(descriptor, oldRow, newRow, reference.positions())
-                    || (!oldKey.equals(newKey) && hasPendingCheck(oldKey, deferred))) {
+                    || (!oldKey.equals(newKey) && hasPendingCheck(oldKey))) {
                 refer(table, reference, newKey, newRow);
             }
         }
@@ -222,15 +228,18 @@ public final class ConstraintChecks {
         }
     }
 
-    private boolean hasPendingCheck(ByteSlice rowKey, @Nullable DeferredChecks deferred) {
+    private boolean hasPendingCheck(ByteSlice rowKey) {
+        return hasReferringRow(rowKey) || (deferred != null && deferred.hasReferringRow(rowKey));
+    }
+
+    boolean hasReferringRow(ByteSlice rowKey) {
         if (referringKeys == null) {
             referringKeys =
                     referring.stream()
                             .map(Referring::rowKey)
                             .collect(Collectors.toCollection(TreeSet::new));
         }
-        return referringKeys.contains(rowKey)
-                || (deferred != null && deferred.hasReferringRow(rowKey));
+        return referringKeys.contains(rowKey);
     }
 
     private void refer(
@@ -244,6 +253,9 @@ public final class ConstraintChecks {
         }
         if (nulls == 0 || (reference.key().full() && nulls < reference.positions().length)) {
             queue(new Referring(table, reference, rowKey, only(row, reference.positions())));
+            if (deferred != null) {
+                deferred.enter(this);
+            }
             if (referringKeys != null) {
                 referringKeys.add(rowKey);
             }
@@ -304,6 +316,13 @@ public final class ConstraintChecks {
             }
         }
         return false;
+    }
+
+    /// All checks have passed or are deferred.
+    public void finish() {
+        if (deferred != null) {
+            deferred.leave(this);
+        }
     }
 
     public int size() {

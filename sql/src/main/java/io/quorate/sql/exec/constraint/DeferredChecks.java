@@ -36,6 +36,9 @@ public final class DeferredChecks {
 
     private int indexed;
 
+    /// The queues of the running statements that have referring rows to check, the innermost last.
+    private final List<ConstraintChecks> running = new ArrayList<>(0);
+
     /// Kept until the transaction ends or rolls back, since savepoints keep checks that are done.
     private final Reservation memory;
 
@@ -51,6 +54,7 @@ public final class DeferredChecks {
     public static final class Mark {
         private final List<ConstraintChecks.Pending> pending;
         private final int count;
+        private final int runningCount;
         private final DeferredTriggers.Mark triggers;
         private final long bytes;
         private final @Nullable Boolean allDeferred;
@@ -59,6 +63,7 @@ public final class DeferredChecks {
         private Mark(DeferredChecks of) {
             pending = of.pending;
             count = pending.size();
+            runningCount = of.running.size();
             triggers = of.triggers.mark();
             bytes = of.memory.bytes();
             allDeferred = of.allDeferred;
@@ -82,6 +87,7 @@ public final class DeferredChecks {
     public void rollbackTo(Mark mark) {
         mark.pending.subList(mark.count, mark.pending.size()).clear();
         replace(mark.pending);
+        running.subList(Math.min(mark.runningCount, running.size()), running.size()).clear();
         triggers.rollbackTo(mark.triggers);
         memory.resize(mark.bytes);
         allDeferred = mark.allDeferred;
@@ -94,7 +100,18 @@ public final class DeferredChecks {
         indexed = 0;
     }
 
-    /// Whether a foreign key check is pending for the row with this key.
+    /// Shows a statement's queue to the statements that its triggers and functions run, until [#leave] or a rollback.
+    void enter(ConstraintChecks statement) {
+        if (running.lastIndexOf(statement) < 0) {
+            running.add(statement);
+        }
+    }
+
+    void leave(ConstraintChecks statement) {
+        running.remove(statement);
+    }
+
+    /// Whether a foreign key check is pending for the row with this key, here or in a running statement.
     boolean hasReferringRow(ByteSlice rowKey) {
         if (isPartial) {
             throw new QuorateException(
@@ -105,13 +122,15 @@ public final class DeferredChecks {
                 referringKeys.add(row.rowKey());
             }
         }
-        return referringKeys.contains(rowKey);
+        return referringKeys.contains(rowKey)
+                || running.stream().anyMatch(statement -> statement.hasReferringRow(rowKey));
     }
 
     /// The transaction is over.
     public void clear() {
         memory.release();
         triggers.clear();
+        running.clear();
         replace(new ArrayList<>());
         isPartial = false;
         allDeferred = null;
@@ -249,14 +268,14 @@ public final class DeferredChecks {
 
     /// A new queue of all pending checks.
     public ConstraintChecks all() {
-        ConstraintChecks checks = new ConstraintChecks();
+        ConstraintChecks checks = new ConstraintChecks(null);
         pending.forEach(checks::add);
         return checks;
     }
 
     /// A new queue of the checks whose constraints are no longer deferred.
     public ConstraintChecks immediate() {
-        ConstraintChecks checks = new ConstraintChecks();
+        ConstraintChecks checks = new ConstraintChecks(null);
         pending.stream().filter(check -> !isDeferred(check)).forEach(checks::add);
         return checks;
     }

@@ -89,6 +89,7 @@ public final class ConstraintChecker {
         if (checks.size() > 0) {
             new ConstraintChecker(checks).checkAll(frame);
         }
+        checks.finish();
         TriggerQueue triggers = checks.takeTriggers();
         if (triggers != null) {
             Triggers.fireQueued(triggers, frame);

@@ -423,7 +423,7 @@ final class RowWriter implements TableWriter {
                 }
             }
         }
-        pending.updated(frame.context().deferred(), changed, oldKey, newKey, oldRow, newRow);
+        pending.updated(changed, oldKey, newKey, oldRow, newRow);
         if (capture != null) {
             if (capture.hasFreedKeys()) {
                 capture.taking(keysOnlyOf(newKey, newRow, oldKey, oldRow));

@@ -58,7 +58,7 @@ public final class Run {
                 context.withTransaction(several),
                 evaluators,
                 operators,
-                new ConstraintChecks(),
+                new ConstraintChecks(context.deferred()),
                 several);
     }
 

@@ -107,7 +107,7 @@ final class CopyIn implements CopyInSink {
         columns = target.columns();
         schema = statement.schema();
         format = session.format();
-        insert = new RepeatedInsert(plan);
+        insert = new RepeatedInsert(plan, session.transactions().deferred());
         values = new Object[columns.size()];
         context = statement.execution(values);
         load = session.transactions().allowsLoadInto(table) ? newLoad() : null;
