@@ -22,6 +22,9 @@ public final class StatementMemory {
     private final Reservation peak;
     private long pinnedBytes;
 
+    /// The peak of the innermost running statement, pinned bytes included.
+    private long innerPeakBytes;
+
     public StatementMemory(MemoryAccount account) {
         syntax = account.open("the statement");
         plan = account.open("the statement's plan");
@@ -34,6 +37,7 @@ public final class StatementMemory {
             return ScopedValue.where(CURRENT, this).call(request::get);
         } finally {
             pinnedBytes = 0;
+            innerPeakBytes = 0;
             peak.release();
         }
     }
@@ -50,6 +54,29 @@ public final class StatementMemory {
 
     public long peakBytes() {
         return peak.bytes();
+    }
+
+    /// Returns a mark for [#forgetSince].
+    public long mark() {
+        return innerPeakBytes;
+    }
+
+    /// Notes that the values computed since the mark are garbage, unless they are pinned.
+    public void forgetSince(long mark) {
+        innerPeakBytes = mark;
+    }
+
+    /// Pins the peak of the running statement, whose values stay alive while it calls a routine. Returns the bytes for
+    /// [#resume].
+    public long suspend() {
+        long bytes = Math.max(0, innerPeakBytes - pinnedBytes);
+        pinnedBytes += bytes;
+        return bytes;
+    }
+
+    public void resume(long suspendedBytes) {
+        innerPeakBytes = pinnedBytes;
+        pinnedBytes -= suspendedBytes;
     }
 
     public static void addToSyntax(long bytes) {
@@ -93,5 +120,6 @@ public final class StatementMemory {
 
     private void raisePeak(long bytes) {
         peak.growTo(pinnedBytes + bytes);
+        innerPeakBytes = Math.max(innerPeakBytes, pinnedBytes + bytes);
     }
 }

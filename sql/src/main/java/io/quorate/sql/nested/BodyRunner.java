@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The language adds the CONTEXT lines of errors, by [#within] and [#inStatement].
 public interface BodyRunner extends AutoCloseable {
+    /// A CONTEXT of this many characters gets no further lines. Each open call would add the text of its statement.
+    int CONTEXT_LENGTH_MAX = 1 << 20;
+
     /// Takes the rows of a statement.
     interface RowSink {
         RowSink DISCARD = (_, _) -> {};
@@ -37,6 +40,9 @@ public interface BodyRunner extends AutoCloseable {
     /// Adds a line to an error's CONTEXT, and drops its position, which is not in the client's text.
     static QuorateException within(QuorateException error, String line) {
         String inner = error.context();
+        if (inner != null && inner.length() >= CONTEXT_LENGTH_MAX) {
+            return error.withPosition(0);
+        }
         return error.withContext(inner == null ? line : inner + "\n" + line).withPosition(0);
     }
 

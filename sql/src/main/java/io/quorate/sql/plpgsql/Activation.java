@@ -20,13 +20,15 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The variables of one call, and the command that it has reached.
 final class Activation implements Variables, AutoCloseable {
     private static final BodyType BOOLEAN = BodyType.of(SqlType.BOOL);
+
+    /// The entries of one variable in the arrays below, and a value of a fixed size.
+    private static final long SLOT_BYTES = 48;
 
     private final PlFunction function;
     private final BodyRunner runner;
@@ -38,8 +40,16 @@ final class Activation implements Variables, AutoCloseable {
     /// The declared type, but for a `record` that of its value.
     private final @Nullable BodyType[] shapes;
 
-    /// What large values are counted as; null while there is none.
-    private long @Nullable [] pinnedBytes;
+    private final long[] valueBytes;
+
+    /// The size of all variables.
+    private long variableBytes;
+
+    /// The size of the values that the running commands have computed, such as the array of a FOREACH.
+    private long operandBytes;
+
+    /// How much of the two is counted as statement memory.
+    private long pinnedBytes;
 
     /// Of the SQL that runs.
     private @Nullable Names names;
@@ -61,6 +71,8 @@ final class Activation implements Variables, AutoCloseable {
         values = new Object[count];
         declared = new BodyType[count];
         shapes = new BodyType[count];
+        valueBytes = new long[count];
+        variableBytes = count * SLOT_BYTES;
         for (Slot slot : function.program().predefined().values()) {
             declare(slot);
         }
@@ -106,6 +118,7 @@ final class Activation implements Variables, AutoCloseable {
         names = fragment.names();
         Object value = runner.evaluate(expression, this);
         lastType = expression.type();
+        holdOperand(ValueSize.estimate(value));
         return value;
     }
 
@@ -128,7 +141,26 @@ final class Activation implements Variables, AutoCloseable {
     /// As its type prints it.
     @Nullable String text(Fragment fragment) {
         Object value = evaluate(fragment);
-        return value == null ? null : TypeText.encode(lastType.type(), value, runner.format());
+        String text =
+                value == null ? null : TypeText.encode(lastType.type(), value, runner.format());
+        holdOperand(value instanceof String ? 0 : ValueSize.estimate(text));
+        return text;
+    }
+
+    /// Counts a value as statement memory until the running command ends.
+    void holdOperand(long bytes) {
+        operandBytes += bytes;
+        updatePin();
+    }
+
+    long operandBytes() {
+        return operandBytes;
+    }
+
+    /// @param keptBytes the [#operandBytes] of the enclosing commands
+    void releaseOperands(long keptBytes) {
+        operandBytes = keptBytes;
+        updatePin();
     }
 
     /// Its names are in scope until the next SQL.
@@ -308,19 +340,19 @@ final class Activation implements Variables, AutoCloseable {
     void store(int index, @Nullable Object value) {
         values[index] = value;
         long bytes = ValueSize.estimate(value);
-        if (pinnedBytes != null || bytes >= StatementMemory.LARGE_BYTES) {
-            count(index, bytes >= StatementMemory.LARGE_BYTES ? bytes : 0);
-        }
+        variableBytes += bytes - valueBytes[index];
+        valueBytes[index] = bytes;
+        updatePin();
     }
 
-    private void count(int index, long bytes) {
-        long[] pinned = pinnedBytes == null ? new long[values.length] : pinnedBytes;
-        pinnedBytes = pinned;
-        if (pinned[index] != bytes) {
-            StatementMemory.unpin(pinned[index]);
-            pinned[index] = 0;
-            StatementMemory.pin(bytes);
-            pinned[index] = bytes;
+    private void updatePin() {
+        long change = variableBytes + operandBytes - pinnedBytes;
+        if (change >= StatementMemory.LARGE_BYTES) {
+            StatementMemory.pin(change);
+            pinnedBytes += change;
+        } else if (change <= -StatementMemory.LARGE_BYTES) {
+            StatementMemory.unpin(-change);
+            pinnedBytes += change;
         }
     }
 
@@ -400,8 +432,6 @@ final class Activation implements Variables, AutoCloseable {
 
     @Override
     public void close() {
-        if (pinnedBytes != null) {
-            StatementMemory.unpin(Arrays.stream(pinnedBytes).sum());
-        }
+        StatementMemory.unpin(pinnedBytes);
     }
 }

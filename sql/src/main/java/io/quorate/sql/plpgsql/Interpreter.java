@@ -47,8 +47,10 @@ final class Interpreter {
     }
 
     private @Nullable Command run(List<Command> commands) {
+        long enclosing = activation.operandBytes();
         for (int i = 0; i < commands.size(); i++) {
             Command leaving = run(commands.get(i));
+            activation.releaseOperands(enclosing);
             if (leaving != null) {
                 return leaving;
             }
@@ -112,7 +114,9 @@ final class Interpreter {
         for (Command.Declaration declaration : block.declarations()) {
             activation.reach(
                     declaration.line(), "during statement block local variable initialization");
+            long enclosing = activation.operandBytes();
             initialize(declaration);
+            activation.releaseOperands(enclosing);
         }
         Command leaving =
                 block.handlers() == null ? run(block.body()) : guarded(block, block.handlers());
@@ -137,6 +141,7 @@ final class Interpreter {
     private @Nullable Command guarded(Command.Block block, Command.Handlers handlers) {
         activation.reach(block.line(), "during statement block entry");
         @Nullable Command[] leaving = new Command[1];
+        long enclosing = activation.operandBytes();
         QuorateException error =
                 runner.attempt(
                         () -> leaving[0] = run(block.body()),
@@ -144,14 +149,15 @@ final class Interpreter {
         if (error == null) {
             return leaving[0];
         }
+        activation.releaseOperands(enclosing);
         activation.adopt(handlers.state(), error.sqlState(), TEXT);
         activation.adopt(handlers.message(), error.message(), TEXT);
         Command.Handler handler = Check.present(handlerOf(error, handlers), "it was handled");
-        QuorateException outer = reports.handle(reports.located(error));
+        QuorateException outer = reports.beginHandler(error);
         try {
             return run(handler.body());
         } finally {
-            reports.handle(outer);
+            reports.endHandler(outer);
         }
     }
 
@@ -199,6 +205,7 @@ final class Interpreter {
             Command loop, Command.Body body, boolean setsFound, Rounds rounds) {
         boolean found = false;
         Command leaving = null;
+        long enclosing = activation.operandBytes();
         while (leaving == null && rounds.next()) {
             found = true;
             Cancellation.step();
@@ -208,6 +215,7 @@ final class Interpreter {
                     && jump.continues()) {
                 leaving = null;
             }
+            activation.releaseOperands(enclosing);
             activation.reach(loop);
         }
         if (setsFound) {

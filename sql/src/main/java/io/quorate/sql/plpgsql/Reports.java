@@ -47,11 +47,29 @@ final class Reports {
         return result;
     }
 
-    /// A handler begins or ends. Returns the error that was being handled.
-    @Nullable QuorateException handle(@Nullable QuorateException error) {
+    /// Keeps the error for its handler, and returns that of the enclosing handler.
+    @Nullable QuorateException beginHandler(QuorateException error) {
+        ErrorObject object = error.object();
+        activation.holdOperand(
+                ValueSize.ofRow(
+                        new @Nullable Object[] {
+                            error.detail(),
+                            error.hint(),
+                            error.context(),
+                            object.schema(),
+                            object.table(),
+                            object.column(),
+                            object.dataType(),
+                            object.constraint()
+                        }));
         QuorateException outer = handled;
-        handled = error;
+        handled = located(error);
+        located = null;
         return outer;
+    }
+
+    void endHandler(@Nullable QuorateException outer) {
+        handled = outer;
     }
 
     void raise(Command.Raise command) {

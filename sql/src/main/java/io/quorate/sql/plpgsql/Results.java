@@ -45,6 +45,7 @@ final class Results {
                     command.value() == null
                             ? outputs()
                             : converted("wrong record type supplied in RETURN NEXT");
+            value = null;
             add(
                     next == null && type.hasKnownFields()
                             ? Conversion.record(type.fields(), new Object[type.fields().size()])

@@ -1,12 +1,14 @@
 package io.quorate.sql.routine;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.nested.BodyRows;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -85,6 +87,8 @@ public final class SqlLanguage implements Language {
             int rowsMax,
             Consumer<@Nullable Object> results) {
         int number = 0;
+        long argumentBytes = ValueSize.ofRow(arguments);
+        StatementMemory.pin(argumentBytes);
         try {
             Prepared body =
                     runner.cached(
@@ -127,6 +131,8 @@ public final class SqlLanguage implements Language {
                             + (number == 0 || error.position() > 0
                                     ? " during startup"
                                     : " statement " + number));
+        } finally {
+            StatementMemory.unpin(argumentBytes);
         }
     }
 

@@ -5,11 +5,13 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.catalog.AccessMethod.Capability;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.KeyEncoding;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.tso.api.Timestamp;
@@ -168,7 +170,7 @@ public final class TableRows {
         if (hasMissing) {
             fillMissing(row, seen);
         }
-        return row;
+        return counted(row, value);
     }
 
     /// Columns that were added after the row was written.
@@ -345,6 +347,14 @@ public final class TableRows {
         ByteSlice reference = readReference(index, inValue);
         decodeKeyInto(reference.isEmpty() ? inKey : new ByteReader(reference), row, seen);
         decodeColumnsInto(inValue, row, seen);
+        return counted(row, value);
+    }
+
+    /// Counts a large row, stored and decoded, as statement memory.
+    private @Nullable Object[] counted(@Nullable Object[] row, ByteSlice stored) {
+        if (hasMissing || stored.length() >= StatementMemory.LARGE_BYTES) {
+            StatementMemory.need(stored.length() + ValueSize.ofRow(row));
+        }
         return row;
     }
 

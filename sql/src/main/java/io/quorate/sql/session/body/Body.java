@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
@@ -58,6 +59,7 @@ import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.NestingTransaction;
 import java.util.ArrayList;
@@ -92,6 +94,8 @@ final class Body implements BodyRunner {
     private final StatementContext caller;
     private final Kind kind;
     private final int depth;
+    private final StatementMemory memory;
+    private final long callerBytes;
     private final List<TableDescriptor> callerTables;
     private final List<LoopRows> loops = new ArrayList<>(0);
 
@@ -125,6 +129,8 @@ final class Body implements BodyRunner {
         runner = bodies.runner();
         depth = parent == null ? 1 : parent.depth + 1;
         callerTables = runner.changedTables();
+        memory = bodies.memory().statement();
+        callerBytes = memory.suspend();
     }
 
     int depth() {
@@ -294,9 +300,11 @@ final class Body implements BodyRunner {
         if (simple.mayChangeSession()) {
             bodies.noteChange();
         }
+        long mark = memory.mark();
         Object value =
                 simple.evaluator()
                         .evaluate(Frame.ofExpressions(calls(version)), variables.values());
+        memory.forgetSince(mark);
         plan.gave(simple.type());
         return value;
     }
@@ -366,6 +374,7 @@ final class Body implements BodyRunner {
     public Result run(BodyStatement statement, Variables variables, int rowsMax, RowSink sink) {
         beginStatement();
         running = (BodyPlan) statement;
+        long mark = memory.mark();
         try {
             return StatementKinds.hasPlan(statement.tree())
                     ? runPlanned((BodyPlan) statement, variables, rowsMax, sink)
@@ -374,6 +383,7 @@ final class Body implements BodyRunner {
             throw runner.visible(error);
         } finally {
             running = null;
+            memory.forgetSince(mark);
             bodies.noteChange();
         }
     }
@@ -651,6 +661,7 @@ final class Body implements BodyRunner {
             if (each.place != null) {
                 lines.append('\n').append(each.place.get());
             }
+            ValueSize.check(lines.length());
         }
         return lines.toString();
     }
@@ -799,6 +810,7 @@ final class Body implements BodyRunner {
                 loops.getLast().close();
             }
         } finally {
+            memory.resume(callerBytes);
             bodies.resume(parent);
             runner.setChangedTables(callerTables);
             if (resumeCaller != null) {

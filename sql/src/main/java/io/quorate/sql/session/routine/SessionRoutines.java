@@ -2,6 +2,7 @@ package io.quorate.sql.session.routine;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
@@ -21,6 +22,7 @@ import io.quorate.sql.routine.SqlLanguage;
 import io.quorate.sql.routine.TypedRoutine;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.ValueSize;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -79,22 +81,31 @@ public final class SessionRoutines {
         RoutineDescriptor descriptor = routine.descriptor();
         Language language = languageOf(descriptor);
         RowStore results = descriptor.returnsSet() ? host.newRowStore() : null;
-        return asDeclared(
-                descriptor,
-                schema,
-                () -> {
-                    try (BodyRunner runner = host.enter(descriptor.attributes().volatility())) {
-                        if (results == null) {
-                            return language.call(routine, arguments, runner);
-                        }
-                        language.callForSet(
-                                routine,
-                                arguments,
-                                runner,
-                                value -> results.add(new @Nullable Object[] {value}));
-                        return valuesOf(results.read());
-                    }
-                });
+        Object result =
+                asDeclared(
+                        descriptor,
+                        schema,
+                        () -> {
+                            try (BodyRunner runner =
+                                    host.enter(descriptor.attributes().volatility())) {
+                                if (results == null) {
+                                    return language.call(routine, arguments, runner);
+                                }
+                                language.callForSet(
+                                        routine,
+                                        arguments,
+                                        runner,
+                                        value -> results.add(new @Nullable Object[] {value}));
+                                return valuesOf(results.read());
+                            }
+                        });
+        return counted(result);
+    }
+
+    /// Counts a result among the values of the calling statement.
+    private static @Nullable Object counted(@Nullable Object result) {
+        StatementMemory.need(ValueSize.estimate(result));
+        return result;
     }
 
     /// Returns the row of its output parameters, if it has any.
@@ -260,7 +271,7 @@ public final class SessionRoutines {
 
             @Override
             public @Nullable Object next() {
-                return rows.next()[0];
+                return counted(rows.next()[0]);
             }
         };
     }

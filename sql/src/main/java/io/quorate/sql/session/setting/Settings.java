@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
@@ -295,6 +296,8 @@ public final class Settings {
         String before = require(key);
         String atCommit = onCommit.get(key);
         boolean wasChanged = onRollback.containsKey(key);
+        // The routine that runs meanwhile counts it as a value of its caller.
+        StatementMemory.need(bytesOf(before));
         put(key, value, true);
         try {
             return work.get();
