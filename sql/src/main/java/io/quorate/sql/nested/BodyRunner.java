@@ -100,7 +100,7 @@ public interface BodyRunner extends AutoCloseable {
     /// `relation%ROWTYPE`.
     BodyType typeOfRow(QualifiedName relation);
 
-    /// Throws unless a value of a domain's base type meets its constraints.
+    /// Throws unless a value meets the constraints of the type's domain, and of the domains of its fields and elements.
     void checkDomain(@Nullable Object value, BodyType type);
 
     // Running.

@@ -28,7 +28,11 @@ final class Conversion {
     @Nullable Object apply(
             @Nullable Object value, SqlType source, BodyType target, BodyRunner runner) {
         Object converted = value;
+        boolean makesRows = false;
         if (value != null && !fits(source, target.type())) {
+            makesRows =
+                    Objects.requireNonNullElse(target.type().element(), target.type())
+                            .hasKnownFields();
             if (!target.hasKnownFields() || !(value instanceof List<?>)) {
                 converted = cast(value, source, target.type(), runner);
             }
@@ -36,7 +40,7 @@ final class Conversion {
                 converted = row(target, fieldsOf(record), valuesOf(record), runner);
             }
         }
-        if (target.domain() != 0) {
+        if (target.domain() != 0 || makesRows) {
             runner.checkDomain(converted, target);
         }
         return converted;

@@ -58,6 +58,7 @@ final class Results {
         if (type.domain() != 0) {
             activation.runner().checkDomain(row[0], type);
         }
+        checkFields(columns, row);
         add(
                 isRow()
                         ? Conversion.record(type.hasKnownFields() ? type.fields() : columns, row)
@@ -150,7 +151,22 @@ final class Results {
             return value;
         }
         requireStructure(Conversion.fieldsOf(record), type.fields(), mismatch);
-        return Conversion.record(type.fields(), Conversion.valuesOf(record));
+        @Nullable Object[] values = Conversion.valuesOf(record);
+        checkFields(valueType.fields(), values);
+        return Conversion.record(type.fields(), values);
+    }
+
+    /// Checks the values of a returned row that go into a field of a domain that they are not of yet.
+    ///
+    /// @param given empty if the fields of the row are not declared
+    private void checkFields(List<OutputColumn> given, @Nullable Object[] values) {
+        for (int i = 0; i < type.fields().size(); i++) {
+            OutputColumn field = type.fields().get(i);
+            long domain = field.declared().domain();
+            if (domain != 0 && (i >= given.size() || given.get(i).declared().domain() != domain)) {
+                activation.runner().checkDomain(values[i], BodyType.of(field));
+            }
+        }
     }
 
     private boolean isRow() {

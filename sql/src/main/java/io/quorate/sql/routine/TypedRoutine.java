@@ -56,12 +56,7 @@ public final class TypedRoutine {
                             typeOf(parameter.typeOid(), type, schema).under(collation)));
         }
         inputs = parameters.stream().filter(each -> each.mode().isInput()).toList();
-        BodyType returned = typeOf(descriptor.typeOid(), resultType, schema);
-        // PL/pgSQL does not convert the fields of a returned row, so it does not check them.
-        result =
-                descriptor.language().equals(RoutineDescriptor.SQL)
-                        ? returned
-                        : BodyType.of(returned.type(), returned.domain());
+        result = typeOf(descriptor.typeOid(), resultType, schema);
     }
 
     /// With the types as they are declared.

@@ -24,6 +24,7 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Binds `SET column[i].field = value`: one call that takes the old column, the value and all subscripts, and
@@ -35,6 +36,9 @@ final class PartAssignmentBinder {
     private final SubscriptBinder subscripts;
     private final Coercer coercer;
 
+    /// Prepares the value for the type of the assigned part, ahead of the assignment cast.
+    private final BiFunction<Expr, SqlType, Expr> conversion;
+
     /// Makes the new value of one part from its old one.
     private interface Step {
         @Nullable Object apply(
@@ -42,6 +46,14 @@ final class PartAssignmentBinder {
     }
 
     PartAssignmentBinder(ExpressionBinder expressions, Coercer coercer) {
+        this(expressions, coercer, (value, _) -> value);
+    }
+
+    PartAssignmentBinder(
+            ExpressionBinder expressions,
+            Coercer coercer,
+            BiFunction<Expr, SqlType, Expr> conversion) {
+        this.conversion = conversion;
         this.expressions = expressions;
         this.subscripts = new SubscriptBinder(expressions, coercer);
         this.coercer = coercer;
@@ -84,7 +96,7 @@ final class PartAssignmentBinder {
         SqlType part = isSlice ? type : element;
         Step inner = rest.isEmpty() ? null : step(part, rest, target, children);
         if (inner == null) {
-            children.set(1, coerced(children.get(1), part, target));
+            children.set(1, coerced(conversion.apply(children.get(1), part), part, target));
         }
         int first = children.size();
         int given = 0;
@@ -188,7 +200,10 @@ final class PartAssignmentBinder {
             children.set(
                     1,
                     coercer.toColumn(
-                            children.get(1), field.type(), field.name(), target.position()));
+                            conversion.apply(children.get(1), field.type()),
+                            field.type(),
+                            field.name(),
+                            target.position()));
         }
         Step inner =
                 rest.isEmpty()

@@ -87,9 +87,29 @@ public final class Domains {
     }
 
     /// A value of the base type as one of a [declared type][DeclaredDomains]. It stays as it is if nothing can refuse it.
-    Expr checked(Expr value, long declared) {
+    public Expr checked(Expr value, long declared) {
+        return checked(value, declared, partChecks(value, declared));
+    }
+
+    /// Checks only the domains of the nested parts on a path. The other parts of a variable may still lack their values.
+    public Expr checkedAlong(Expr value, long declared, List<DeclaredDomains.Part> path) {
+        List<PartCheck> parts = List.of();
+        if (!path.isEmpty()) {
+            DeclaredDomains.Part part = path.getFirst();
+            Expr check =
+                    checkedAlong(
+                            new Expr.ColumnRef(0, part.type()),
+                            part.declared(),
+                            path.subList(1, path.size()));
+            if (check instanceof Expr.DomainValue) {
+                parts = List.of(new PartCheck(part.field(), check));
+            }
+        }
+        return checked(value, declared, parts);
+    }
+
+    private Expr checked(Expr value, long declared, List<PartCheck> parts) {
         Schema schema = binding.context().schema();
-        List<PartCheck> parts = partChecks(value, declared);
         List<DomainType> chain = DeclaredDomains.ofWhole(declared, schema);
         if (chain.isEmpty()) {
             return parts.isEmpty()

@@ -70,7 +70,7 @@ public final class ExpressionBinder {
         this.rows = new RowBinder(this, coercer);
     }
 
-    Binding binding() {
+    public Binding binding() {
         return binding;
     }
 

@@ -85,7 +85,8 @@ final class SimpleCommands {
 
     private Command returning(int line) {
         Header header = source.header();
-        boolean isVariable = source.names().find(source.peekName()) != null;
+        // A function that returns a set has no RETURN with a value.
+        boolean isVariable = !header.returnsSet() && source.names().find(source.peekName()) != null;
         if (!isVariable && source.atAny("next", "query")) {
             String word = source.next().text().toUpperCase(Locale.ROOT);
             if (!header.returnsSet()) {

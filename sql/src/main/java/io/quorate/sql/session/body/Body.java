@@ -254,15 +254,16 @@ final class Body implements BodyRunner {
 
     @Override
     public void checkDomain(@Nullable Object value, BodyType type) {
-        TypeDescriptor ofWhole = session.schema().type(type.domain());
-        TypeDescriptor domain =
-                ofWhole != null
-                        ? ofWhole
-                        : DeclaredDomains.ofElements(type.domain(), session.schema());
+        Schema schema = session.schema();
+        if (type.domain() == 0 && DeclaredDomains.ofParts(type.type(), 0, schema).isEmpty()) {
+            return;
+        }
+        long oid = type.domain() == 0 ? type.type().oid() : type.domain();
+        TypeDescriptor ofWhole = schema.typeOrRowType(oid);
+        TypeDescriptor domain = ofWhole != null ? ofWhole : schema.typeOfElements(oid);
         if (domain == null) {
             throw new QuorateException(
-                    ErrorCode.UNDEFINED_OBJECT,
-                    "type with OID " + type.domain() + " does not exist");
+                    ErrorCode.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
         }
         BodyPlan check =
                 cached(
