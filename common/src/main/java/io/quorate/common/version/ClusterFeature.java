@@ -8,7 +8,8 @@ import io.quorate.common.error.QuorateException;
 /// The messages and stored formats that some supported release lacks, each with its first cluster version.
 ///
 /// A node reads a feature's format at once, and writes it only when the feature is active. Add a new feature at the
-/// end, with the newest version of [VersionRange#SUPPORTED]. See `docs/internals/rpc.md`.
+/// end, with the newest version of [VersionRange#SUPPORTED]. Built-in functions, operators, types, settings and
+/// extensions need no row. See `docs/internals/rpc.md`.
 public enum ClusterFeature {
     REPLICA_HEALTH(3, "a report on the health of replicas"),
     STORED_LEADER_PINS(3, "the file of pinned leaders"),
@@ -24,7 +25,6 @@ public enum ClusterFeature {
     EVENTS(3, "the log of cluster events"),
     DRAIN(3, "draining a node"),
     ROUND_TRIP_COUNTS(3, "a count of round trips"),
-    FORWARDING(3, "a forwarded statement"),
     STAGE_FILE_LIMIT(3, "a limit on the temporary files of a stage"),
     NOTIFICATION_MARKERS(3, "a marker in the notification log"),
     LEASE_DELEGATION(3, "a delegated schema lease"),
@@ -40,9 +40,13 @@ public enum ClusterFeature {
     NESTED_DOMAINS(3, "a domain inside another type"),
     CLUSTER_SETTINGS(3, "a setting of ALTER SYSTEM"),
     COLLATIONS(3, "a collation"),
-    BUILT_INS_3(3, "a built-in object of 0.3.0"),
+    CAST_IN_FROM(3, "CAST in FROM"),
+    REPEATED_COLUMN_NAMES(3, "a row of columns with the same name"),
+    WITH_TIES(3, "WITH TIES"),
+    REPLICATION_ROLES(3, "a session_replication_role other than origin"),
 
-    BUILT_INS_4(4, "a built-in object that 0.3.0 lacks"),
+    CATALOG_STAMP(4, "the cluster version in the catalog"),
+    COMMIT_LEVELS(4, "a synchronous_commit other than on"),
     ;
 
     private final int since;
@@ -57,6 +61,10 @@ public enum ClusterFeature {
     /// The first cluster version that has the feature.
     public int since() {
         return since;
+    }
+
+    public String description() {
+        return description;
     }
 
     /// Whether all members understand the feature. Once true, it stays true.
@@ -94,6 +102,11 @@ public enum ClusterFeature {
     }
 
     public QuorateException refusal(String subject) {
+        return refusal(subject, since);
+    }
+
+    /// The error for something that needs a later cluster version than the active one.
+    public static QuorateException refusal(String subject, int since) {
         return new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         subject + " needs cluster version " + since)

@@ -133,7 +133,7 @@ public final class Exprs {
     }
 
     /// The functions and operators that the expression itself calls.
-    private static List<Callee> callees(Expr expr) {
+    static List<Callee> callees(Expr expr) {
         return switch (expr) {
             case Call call -> List.of(call.callee());
             case Expr.IsDistinct distinct -> List.of(distinct.equality());

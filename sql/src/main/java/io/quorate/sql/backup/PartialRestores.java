@@ -55,7 +55,7 @@ final class PartialRestores implements PartialRestore {
     @Override
     public Plan begin(Request request) {
         ClusterFeature.DESTROYED_STORAGE.require(env, "a restore into a live cluster");
-        SelectedPart part = new SelectedPart(request, store);
+        SelectedPart part = new SelectedPart(request, store, env.clusterVersion());
         restores.awaitClock(request.at());
         PartialRestoreState state =
                 own.call(transaction -> reserve(request.id(), part, transaction));
@@ -114,7 +114,7 @@ final class PartialRestores implements PartialRestore {
 
     @Override
     public List<String> finish(Request request) {
-        SelectedPart part = new SelectedPart(request, store);
+        SelectedPart part = new SelectedPart(request, store, env.clusterVersion());
         try {
             List<String> messages =
                     change(part, true, session -> commit(request.id(), part, session));

@@ -6,7 +6,6 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
@@ -14,17 +13,10 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.BackupService;
 import io.quorate.sql.backup.RestoreState.Phase;
-import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.DeclaredDomains;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.Inheritance;
-import io.quorate.sql.catalog.Replication;
-import io.quorate.sql.catalog.RowSecurity;
-import io.quorate.sql.catalog.TypeVersions;
-import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.catalog.store.CatalogVersions;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
@@ -121,61 +113,11 @@ final class Restores {
 
     /// Also shows, before anything is written, that this release can read the catalog.
     private List<KeyRange> rangesOf(VersionPage catalog) {
+        CatalogImage.requireReadable(rowsOf(catalog), env.clusterVersion());
         return own.dryRun(transaction -> {
             CatalogImage.replace(store, transaction, rowsOf(catalog));
             Catalog restored = store.load(transaction);
-            if (!ClusterFeature.NESTED_DOMAINS.isActive(env)
-                    && restored.scopes().values().stream().anyMatch(DeclaredDomains::areNestedIn)) {
-                throw ClusterFeature.NESTED_DOMAINS.refusal();
-            }
-            restored.databases().stream()
-                    .flatMap(each -> each.extensions().stream())
-                    .forEach(each ->
-                            AvailableExtension.of(each)
-                                    .requireClusterVersion(env.clusterVersion()));
-            if (!ClusterFeature.NULLS_NOT_DISTINCT.isActive(env)
-                    && restored.tables().stream()
-                            .flatMap(each -> each.indexes().stream())
-                            .anyMatch(IndexDescriptor::nullsNotDistinct)) {
-                throw ClusterFeature.NULLS_NOT_DISTINCT.refusal();
-            }
-            if (!ClusterFeature.INDEX_ATTRIBUTES.isActive(env)
-                    && restored.tables().stream()
-                            .flatMap(each -> each.indexes().stream())
-                            .anyMatch(each -> !each.attributes().isEmpty())) {
-                throw ClusterFeature.INDEX_ATTRIBUTES.refusal();
-            }
-            if (!ClusterFeature.ROUTINES.isActive(env)
-                    && restored.scopes().values().stream()
-                            .anyMatch(each -> !each.routines().isEmpty())) {
-                throw ClusterFeature.ROUTINES.refusal();
-            }
-            if (!ClusterFeature.COLLATIONS.isActive(env)
-                    && restored.scopes().values().stream().anyMatch(Collations::occurIn)) {
-                throw ClusterFeature.COLLATIONS.refusal();
-            }
-            if (!ClusterFeature.ROW_SECURITY.isActive(env)
-                    && restored.tables().stream()
-                            .anyMatch(each -> !each.rowSecurity().equals(RowSecurity.NONE))) {
-                throw ClusterFeature.ROW_SECURITY.refusal();
-            }
-            if (!ClusterFeature.INHERITANCE.isActive(env)
-                    && restored.tables().stream()
-                            .anyMatch(each -> !each.inheritance().equals(Inheritance.NONE))) {
-                throw ClusterFeature.INHERITANCE.refusal();
-            }
-            if (restored.databases().stream()
-                    .anyMatch(each -> !each.searchConfigurations().isEmpty())) {
-                ClusterFeature.TEXT_SEARCH_CONFIGURATIONS.require(env);
-            }
-            if (!ClusterFeature.CLUSTER_SETTINGS.isActive(env) && !restored.settings().isEmpty()) {
-                throw ClusterFeature.CLUSTER_SETTINGS.refusal();
-            }
-            if (restored.databases().stream()
-                    .anyMatch(each -> !each.replication().equals(Replication.NONE))) {
-                ClusterFeature.LOGICAL_REPLICATION.require(env);
-            }
-            TypeVersions.check(restored, env.clusterVersion());
+            CatalogVersions.check(restored, env.clusterVersion());
             return restored.tables().stream()
                     .flatMap(table -> Keys.prefixesOf(table).stream())
                     .distinct()

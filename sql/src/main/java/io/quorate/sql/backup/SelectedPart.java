@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.restore.DatabaseRestore;
@@ -43,9 +44,10 @@ final class SelectedPart {
     /// In order of oid.
     private final List<TableDescriptor> tables;
 
-    SelectedPart(PartialRestore.Request request, CatalogStore store) {
+    SelectedPart(PartialRestore.Request request, CatalogStore store, int clusterVersion) {
         selection = request.selection();
         Map<ByteSlice, ByteSlice> rows = Restores.rowsOf(request.catalog());
+        CatalogImage.requireReadable(rows, clusterVersion);
         Catalog catalog = store.of(rows);
         DatabaseDescriptor database = catalog.database(selection.database());
         if (database == null) {

@@ -1,8 +1,8 @@
 package io.quorate.sql.bind;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Callee;
@@ -74,7 +74,7 @@ public final class DefinitionBinder {
     private final int clusterVersion;
 
     DefinitionBinder(Functions functions, BindContext context) {
-        this(functions, context, false, ClusterFeature.BUILT_INS_3.since());
+        this(functions, context, false, VersionRange.SUPPORTED.newest());
     }
 
     private DefinitionBinder(
@@ -248,6 +248,7 @@ public final class DefinitionBinder {
                         OpenLiterals.none());
         binding.recordIn(resolution);
         RequiredPrivileges needed = Binder.bindWhole(statement, binding).privileges();
+        DefinitionVersions.check(statement, resolution, clusterVersion);
         BoundBodies.Stored stored =
                 BoundBodies.write(statement, resolution, context.schema(), context.searchPath());
         Set<Dependencies.Target> targets =
@@ -406,9 +407,7 @@ public final class DefinitionBinder {
         Resolved<T> resolved = resolved(tree, bind);
         Node normal = Normalizer.normalize(tree, resolved.resolution(), keepsRelativeTimes);
         Resolved<T> result = normal == tree ? resolved : resolved(copy.apply(normal), bind);
-        if (!ClusterFeature.BUILT_INS_3.isActiveAt(clusterVersion)) {
-            DefinitionVersions.requireVersionTwo(result.tree(), result.resolution(), functions);
-        }
+        DefinitionVersions.check(result.tree(), result.resolution(), clusterVersion);
         return result;
     }
 

@@ -1,9 +1,6 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -176,19 +173,6 @@ public enum AvailableExtension {
 
     public String comment() {
         return comment;
-    }
-
-    /// Throws 0A000 if some node may not know the extension.
-    public void requireClusterVersion(int active) {
-        boolean isReleased =
-                List.of(PLPGSQL, UUID_OSSP, PGCRYPTO, PG_STAT_STATEMENTS).contains(this);
-        if (!isReleased && !ClusterFeature.BUILT_INS_3.isActiveAt(active)) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "extension \"%s\" needs cluster version %d"
-                                    .formatted(sqlName, ClusterFeature.BUILT_INS_3.since()))
-                    .withHint("Upgrade all nodes first.");
-        }
     }
 
     /// Null unless the extension of the wanted type is installed.

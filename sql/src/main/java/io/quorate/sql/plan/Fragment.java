@@ -1,9 +1,12 @@
 package io.quorate.sql.plan;
 
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.version.BuiltIn;
+import io.quorate.sql.version.RequiredVersion;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -77,6 +80,23 @@ public record Fragment(
         return output instanceof Output.Rows rows
                 && !rows.order().isEmpty()
                 && rows.limit() <= BRIEF_ROWS_MAX;
+    }
+
+    /// Adds the built-ins that a node must know to run it.
+    public void addBuiltIns(RequiredVersion required) {
+        keyTypes.forEach(required::add);
+        columns.forEach(column -> required.add(column.type()));
+        filter.forEach(each -> ExprVersions.addTree(each, required));
+        if (output instanceof Output.Groups groups) {
+            groups.keys().forEach(each -> ExprVersions.addTree(each, required));
+            for (Call call : groups.calls()) {
+                required.add(BuiltIn.FUNCTION.since(call.aggregate()), "an aggregate");
+                call.arguments().forEach(each -> ExprVersions.addTree(each, required));
+                if (call.filter() != null) {
+                    ExprVersions.addTree(call.filter(), required);
+                }
+            }
+        }
     }
 
     /// The same with other expressions.

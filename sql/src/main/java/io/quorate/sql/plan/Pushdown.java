@@ -4,7 +4,6 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.function.SettingDependence;
-import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.Types;
@@ -44,10 +43,8 @@ public final class Pushdown {
                 };
     }
 
-    /// During a rolling upgrade the receiver may be a node that lacks a later overload.
     private static boolean isPortable(Callee callee) {
         return SettingDependence.isPure(callee.oid(), callee.volatility())
-                && !Functions.isLaterOverload(callee.oid())
                 && !callee.isUserDefined()
                 && !callee.returnsSet()
                 && isPortable(callee.resultType())

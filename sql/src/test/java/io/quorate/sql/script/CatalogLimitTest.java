@@ -4,6 +4,7 @@ import static io.quorate.sql.script.Statements.answer;
 import static io.quorate.sql.script.Statements.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.Catalog;
@@ -75,7 +76,11 @@ class CatalogLimitTest {
                                         false,
                                         false,
                                         0));
-        edits.writeTo(transaction, small.version() + 1, transaction.readTimestamp());
+        edits.writeTo(
+                transaction,
+                small.version() + 1,
+                transaction.readTimestamp(),
+                VersionRange.SUPPORTED.newest());
         transaction.commit(Timestamp.MAX);
 
         try (Session session = open(node.engine())) {

@@ -66,12 +66,12 @@ public final class CatalogEdits {
     /// Writes the rows as the given version, and notes their keys so that other nodes read those alone.
     ///
     /// @param readAt when the previous version was the newest; the commit fails if it no longer is
-    public void writeTo(Transaction transaction, long version, Timestamp readAt) {
+    public void writeTo(
+            Transaction transaction, long version, Timestamp readAt, int clusterVersion) {
         SortedMap<ByteSlice, Edit> rows = lastByKey();
         rows.forEach((key, edit) -> transaction.overwrite(key, edit.value(), readAt));
-        ByteWriter number = new ByteWriter(8);
-        number.putLong(version);
-        transaction.overwrite(CatalogStore.VERSION_KEY, number.toSlice(), readAt);
+        transaction.overwrite(
+                CatalogStore.VERSION_KEY, new VersionRow(version, clusterVersion).encode(), readAt);
         transaction.overwrite(CatalogRow.CHANGES.key(version), writeKeys(rows.keySet()), readAt);
         if (version > VERSIONS_NOTED) {
             transaction.overwrite(CatalogRow.CHANGES.key(version - VERSIONS_NOTED), null, readAt);

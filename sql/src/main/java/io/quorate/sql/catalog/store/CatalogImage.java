@@ -1,8 +1,7 @@
 package io.quorate.sql.catalog.store;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply;
 import io.quorate.sql.api.ScramVerifier;
@@ -56,20 +55,22 @@ public final class CatalogImage {
                                         database.isTemplate())));
             }
         }
-        putVersion(transaction, catalog.version() + 1);
+        putVersion(
+                transaction,
+                catalog.version() + 1,
+                VersionRow.decode(transaction.get(CatalogStore.VERSION_KEY)).clusterVersion());
     }
 
     /// Replaces the catalog by the rows of another cluster's, at a version above those of both. The first superuser keeps
     /// its password if it has one, so that a restore neither opens a cluster nor locks its operator out.
     public static void replace(
             CatalogStore store, Transaction transaction, Map<ByteSlice, ByteSlice> rows) {
-        long version = store.version(transaction);
+        VersionRow source = VersionRow.decode(rows.get(CatalogStore.VERSION_KEY));
+        long version = Math.max(store.version(transaction), source.schemaVersion());
         ByteSlice ownSuperuser = transaction.get(SUPERUSER_KEY);
         objectKeys(transaction).forEach(transaction::delete);
         for (Map.Entry<ByteSlice, ByteSlice> row : rows.entrySet()) {
-            if (row.getKey().equals(CatalogStore.VERSION_KEY)) {
-                version = Math.max(version, new ByteReader(row.getValue()).getLong());
-            } else if (isObject(row.getKey())) {
+            if (isObject(row.getKey())) {
                 transaction.put(row.getKey(), row.getValue());
             }
         }
@@ -80,7 +81,16 @@ public final class CatalogImage {
                     RoleCodec.readRole(rows.getOrDefault(SUPERUSER_KEY, ownSuperuser));
             transaction.put(SUPERUSER_KEY, RoleCodec.write(superuser.withPassword(password)));
         }
-        putVersion(transaction, version + 1);
+        putVersion(transaction, version + 1, source.clusterVersion());
+    }
+
+    /// Throws 0A000 if a backup's catalog was written at a later cluster version than the active one. A catalog from
+    /// before [ClusterFeature#CATALOG_STAMP] passes, and is left to [CatalogVersions].
+    public static void requireReadable(Map<ByteSlice, ByteSlice> rows, int clusterVersion) {
+        int written = VersionRow.decode(rows.get(CatalogStore.VERSION_KEY)).clusterVersion();
+        if (written > clusterVersion) {
+            throw ClusterFeature.refusal("this backup", written);
+        }
     }
 
     /// The range that holds only the schema's version.
@@ -108,9 +118,7 @@ public final class CatalogImage {
                 && !CatalogRow.CHANGES.has(key);
     }
 
-    private static void putVersion(Transaction transaction, long version) {
-        ByteWriter out = new ByteWriter(8);
-        out.putLong(version);
-        transaction.put(CatalogStore.VERSION_KEY, out.toSlice());
+    private static void putVersion(Transaction transaction, long version, int clusterVersion) {
+        transaction.put(CatalogStore.VERSION_KEY, new VersionRow(version, clusterVersion).encode());
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.sql.catalog.store;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.VersionPage;
@@ -70,7 +69,7 @@ public final class CatalogStore {
     }
 
     private static long version(ByteSlice value) {
-        return new ByteReader(value).getLong();
+        return VersionRow.decode(value).schemaVersion();
     }
 
     /// The whole catalog in the transaction's snapshot.

@@ -124,8 +124,8 @@ public final class CatalogOverlay {
     /// Writes the changes as the version after the base, and returns that version.
     ///
     /// @param readAt when the base was the newest version
-    Catalog writeTo(Transaction transaction, Timestamp readAt) {
-        edits.writeTo(transaction, base.version() + 1, readAt);
+    Catalog writeTo(Transaction transaction, Timestamp readAt, int clusterVersion) {
+        edits.writeTo(transaction, base.version() + 1, readAt, clusterVersion);
         return working.withVersion(base.version() + 1);
     }
 }

@@ -101,7 +101,11 @@ public final class SchemaPublisher {
                 return overlay.base();
             }
             awaitEveryoneAt(overlay.base().version());
-            Catalog result = overlay.writeTo(transaction, transaction.readTimestamp());
+            Catalog result =
+                    overlay.writeTo(
+                            transaction,
+                            transaction.readTimestamp(),
+                            manager.env().clusterVersion());
             transaction.commit(Timestamp.MAX);
             manager.spread(result);
             return result;

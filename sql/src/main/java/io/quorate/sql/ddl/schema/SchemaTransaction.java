@@ -27,10 +27,10 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.catalog.TypeVersions;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.store.CatalogVersions;
 import io.quorate.sql.catalog.store.CatalogWriter;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.load.KeySink;
@@ -362,7 +362,7 @@ public final class SchemaTransaction {
     }
 
     public void requireKnownEverywhere(AvailableExtension extension) {
-        extension.requireClusterVersion(manager.env().clusterVersion());
+        CatalogVersions.check(extension, manager.env().clusterVersion());
     }
 
     public void requireNullsNotDistinct() {
@@ -547,10 +547,8 @@ public final class SchemaTransaction {
     }
 
     public void put(TableDescriptor table) {
-        if (table.indexes().stream().anyMatch(index -> !index.attributes().isEmpty())) {
-            requireIndexAttributes();
-        }
-        TypeVersions.check(table, manager.env().clusterVersion());
+
+        CatalogVersions.check(table, manager.env().clusterVersion());
         TableDescriptor stored = table.withBlockedIn(0);
         if (temporary.has(table)) {
             temporary.change(objects -> objects.with(stored));
@@ -587,7 +585,7 @@ public final class SchemaTransaction {
     }
 
     public void put(TypeDescriptor type) {
-        TypeVersions.check(type, manager.env().clusterVersion());
+        CatalogVersions.check(type, manager.env().clusterVersion());
         change(type.schema(), out -> out.put(type), objects -> objects.with(type));
     }
 
@@ -612,7 +610,7 @@ public final class SchemaTransaction {
     }
 
     public void put(ViewDescriptor view) {
-        TypeVersions.check(view, manager.env().clusterVersion());
+        CatalogVersions.check(view, manager.env().clusterVersion());
         change(view.schema(), out -> out.put(view), objects -> objects.with(view));
     }
 
@@ -621,6 +619,7 @@ public final class SchemaTransaction {
     }
 
     public void put(RoutineDescriptor routine) {
+        CatalogVersions.check(routine, manager.env().clusterVersion());
         change(routine.schema(), out -> out.put(routine), objects -> objects.with(routine));
     }
 
@@ -784,7 +783,9 @@ public final class SchemaTransaction {
             if (ClusterFeature.DESTROYED_STORAGE.isActive(manager.env())) {
                 storageChanges.beforeCommit(overlay.base(), overlay.working(), transaction, reader);
             }
-            result = overlay.writeTo(transaction, reader.readTimestamp());
+            result =
+                    overlay.writeTo(
+                            transaction, reader.readTimestamp(), manager.env().clusterVersion());
         } finally {
             reader.rollback();
         }

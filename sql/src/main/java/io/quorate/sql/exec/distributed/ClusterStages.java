@@ -20,6 +20,7 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.version.RequiredVersion;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import java.util.ArrayList;
@@ -100,7 +101,10 @@ public final class ClusterStages implements Stages {
         }
         int tasks = TableShares.TASKS_PER_NODE * nodes.all().size();
         List<Stage> stages = StageCutter.cut(part.input(), tasks, gateway::fragment);
-        if (stages == null) {
+        if (stages == null
+                || !RequiredVersion.isMet(
+                        env.clusterVersion(),
+                        required -> stages.forEach(each -> each.addBuiltIns(required)))) {
             return null;
         }
         List<StagedQuery.Plan> plans = plans(stages, tasks, context);

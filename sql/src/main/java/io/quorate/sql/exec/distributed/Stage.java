@@ -1,10 +1,15 @@
 package io.quorate.sql.exec.distributed;
 
+import io.quorate.common.check.Check;
 import io.quorate.region.api.KeyRange;
+import io.quorate.sql.algebra.ExprVersions;
+import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.version.RequiredVersion;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A step of a query that its tasks can do without looking at each other's rows.
@@ -34,4 +39,40 @@ record Stage(
     /// @param stages their numbers
     /// @param isCopied whether each task reads all of it, and not only its part
     record Source(List<Integer> stages, boolean isCopied) {}
+
+    /// Adds the built-ins that a node must know to run a task. The fragment of a table has its own check.
+    void addBuiltIns(RequiredVersion required) {
+        keyTypes.forEach(required::add);
+        add(keys.stream(), required);
+        if (!isGateways) {
+            add(plan, required);
+        }
+    }
+
+    private static void add(PlanNode node, RequiredVersion required) {
+        switch (node) {
+            case PlanNode.Given _ -> {}
+            case PlanNode.Filter filter -> add(Stream.of(filter.condition()), required);
+            case PlanNode.Project project -> add(project.expressions().stream(), required);
+            case PlanNode.HashJoin join -> {
+                add(join.leftKeys().stream(), required);
+                add(join.rightKeys().stream(), required);
+                add(Stream.ofNullable(join.residual()), required);
+            }
+            case PlanNode.Aggregate aggregate -> {
+                add(aggregate.groups().stream(), required);
+                for (PlanNode.GroupedCall grouped : aggregate.calls()) {
+                    ExprVersions.add(grouped.call().function(), required);
+                    add(grouped.arguments().stream(), required);
+                    add(Stream.ofNullable(grouped.filter()), required);
+                }
+            }
+            default -> throw Check.unreachable("a stage has no other operators");
+        }
+        PhysicalPlan.partsOf(node).forEach(input -> add(input, required));
+    }
+
+    private static void add(Stream<Scalar> scalars, RequiredVersion required) {
+        scalars.forEach(each -> ExprVersions.addTree(each.expr(), required));
+    }
 }

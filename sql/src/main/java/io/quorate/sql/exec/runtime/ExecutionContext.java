@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.runtime;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.constraint.DeferredChecks;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param meter measures the run, if anyone asked for that
 /// @param stages has parts of the plan carried out by several nodes; null where all is done here
 /// @param captured takes the changes of published tables; null where there is no session
+/// @param clusterVersion the active one, which limits what is sent to other nodes
 public record ExecutionContext(
         Transaction transaction,
         @Nullable Object[] parameters,
@@ -35,7 +37,8 @@ public record ExecutionContext(
         @Nullable Meter meter,
         @Nullable Stages stages,
         MemberLocks memberLocks,
-        @Nullable CapturedChanges captured) {
+        @Nullable CapturedChanges captured,
+        int clusterVersion) {
     /// Logs a statement's changes of a table; null if no publication has it.
     public @Nullable TableCapture captureOf(TableDescriptor table) {
         return captured == null || system == null
@@ -60,7 +63,8 @@ public record ExecutionContext(
                 null,
                 null,
                 MemberLocks.NONE,
-                null);
+                null,
+                VersionRange.SUPPORTED.oldest());
     }
 
     /// Of a run that is not measured, and all done here.
@@ -83,7 +87,8 @@ public record ExecutionContext(
                 null,
                 null,
                 MemberLocks.NONE,
-                null);
+                null,
+                VersionRange.SUPPORTED.oldest());
     }
 
     public ExecutionContext withoutDeferral() {
@@ -98,7 +103,8 @@ public record ExecutionContext(
                 meter,
                 stages,
                 memberLocks,
-                captured);
+                captured,
+                clusterVersion);
     }
 
     ExecutionContext withTransaction(Transaction other) {
@@ -113,6 +119,7 @@ public record ExecutionContext(
                 meter,
                 stages,
                 memberLocks,
-                captured);
+                captured,
+                clusterVersion);
     }
 }

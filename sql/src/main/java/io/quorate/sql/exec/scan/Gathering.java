@@ -17,6 +17,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.version.RequiredVersion;
 import io.quorate.txn.api.Transaction.Piece;
 import io.quorate.txn.api.Transaction.Program;
 import io.quorate.txn.api.Transaction.ProgramCursor;
@@ -48,8 +49,13 @@ public final class Gathering implements AutoCloseable {
         types = fragment.givenTypes();
     }
 
-    /// What regions are sent; null where that cannot be computed, which matters only if there are rows.
+    /// What regions are sent; null where that cannot be computed, which matters only if there are rows, or where
+    /// some node may lack one of its built-ins.
     static @Nullable Fragment fragment(PlanNode.Gather node, Frame frame) {
+        if (!RequiredVersion.isMet(
+                frame.context().clusterVersion(), node.fragment()::addBuiltIns)) {
+            return null;
+        }
         List<Expr> arguments = arguments(node, frame);
         return arguments == null
                 ? null

@@ -23,7 +23,6 @@ import io.quorate.sql.type.Types;
 import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -39,7 +38,6 @@ public final class Functions {
     private final Map<Integer, Routine> byOid;
     private final Map<String, List<Routine>> byName;
     private final Operators operators;
-    private final BitSet versionTwoOids = Tables.versionTwoOids();
 
     private Functions(Map<Integer, Routine> byOid, List<SqlOperator> operators) {
         this.byOid = byOid;
@@ -48,11 +46,6 @@ public final class Functions {
             byName.computeIfAbsent(routine.name(), name -> new ArrayList<>()).add(routine);
         }
         this.operators = new Operators(operators);
-    }
-
-    /// Whether it is the oid of a built-in routine that nodes of cluster version 2 may lack.
-    public boolean isAfterVersionTwo(int oid) {
-        return byOid.containsKey(oid) && !versionTwoOids.get(oid);
     }
 
     /// All that is built in. Reads the data files: make it once per process.
@@ -106,7 +99,7 @@ public final class Functions {
 
     /// Whether the function joined others of its name after release f66b74d9. It loses a tie, because stored
     /// definitions are resolved again, and a call that had one meaning must not become ambiguous.
-    public static boolean isLaterOverload(int oid) {
+    private static boolean isLaterOverload(int oid) {
         return oid == PG_SIZE_PRETTY_OF_NUMERIC;
     }
 

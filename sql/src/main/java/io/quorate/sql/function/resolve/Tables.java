@@ -19,7 +19,6 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,18 +66,6 @@ final class Tables {
             functions.put(oid, function);
         }
         return functions;
-    }
-
-    /// Oids and ranges of them.
-    static BitSet versionTwoOids() {
-        BitSet oids = new BitSet();
-        for (String[] row : rows("version-2-oids.tsv")) {
-            for (String range : row) {
-                String[] ends = range.split("-", -1);
-                oids.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]) + 1);
-            }
-        }
-        return oids;
     }
 
     /// `oid names defaults output`.

@@ -1,11 +1,11 @@
 package io.quorate.sql.session.forward;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.txn.internal.LeafTransactions;
 import java.util.List;
@@ -41,10 +41,12 @@ public final class ForwardingNode {
         returned = env.metrics().counter("quorate_sql_forward_returned_total");
     }
 
+    /// False during a rolling upgrade: the receiver binds the text again, and an older release may lack its built-ins
+    /// or give it another meaning.
     boolean isEnabled() {
         return leaves != null
                 && !env.network().isDirect()
-                && ClusterFeature.FORWARDING.isActive(env);
+                && env.clusterVersion() >= VersionRange.SUPPORTED.newest();
     }
 
     Env env() {

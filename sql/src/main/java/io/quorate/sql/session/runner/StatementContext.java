@@ -105,7 +105,8 @@ public final class StatementContext implements AutoCloseable {
                 meter,
                 stages,
                 memberLocks(),
-                functions.session().transactions().captured());
+                functions.session().transactions().captured(),
+                functions.env().clusterVersion());
     }
 
     private MemberLocks memberLocks() {

@@ -57,7 +57,7 @@ import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
-import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
@@ -428,15 +428,18 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public Map<String, String> changedDefaults(
             Map<String, String> defaults, SessionStatement change) {
-        Map<String, String> changed = settings.changedDefaults(defaults, change);
-        changed.forEach((name, value) -> Settings.requireStorable(name, value, clusterVersion()));
-        return changed;
+        return storable(settings.changedDefaults(defaults, change));
     }
 
     @Override
     public Map<String, String> changedClauses(
             Map<String, String> clauses, SessionStatement change) {
-        return settings.changedClauses(clauses, change);
+        return storable(settings.changedClauses(clauses, change));
+    }
+
+    private Map<String, String> storable(Map<String, String> values) {
+        values.forEach((name, value) -> SettingVersions.check(name, value, clusterVersion()));
+        return values;
     }
 
     @Override

@@ -49,6 +49,7 @@ import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.type.SqlType;
@@ -391,6 +392,11 @@ public final class StatementDispatcher implements ClientStatements {
         Map<String, @Nullable String> changed =
                 settings.changedInCluster(statement.change(), services.schemas().catalog());
         ClusterFeature.CLUSTER_SETTINGS.require(services.env());
+        changed.forEach((name, value) -> {
+            if (value != null) {
+                SettingVersions.check(name, value, services.env().clusterVersion());
+            }
+        });
         return runner.changeSchema(() -> {
             changed.forEach(transactions.changes()::putSetting);
             return "ALTER SYSTEM";

@@ -109,7 +109,7 @@ final class ClusterVersionTest {
 
     @Test
     void newObjectsAreRefusedBeforeVersionThree(@TempDir Path directory) {
-        try (BackupCluster source = new BackupCluster(0, 0)) {
+        try (BackupCluster source = new BackupCluster(0, 0, new VersionRange(2, 3))) {
             source.client(() -> {
                 for (Case each : BACKED_UP) {
                     source.sql("BEGIN; " + BASE + each.script() + "; COMMIT");
@@ -131,6 +131,25 @@ final class ClusterVersionTest {
                         assertRefused(each, () -> old.sql("BEGIN; " + BASE + each.script()));
                     }
                 }
+                return true;
+            });
+        }
+    }
+
+    @Test
+    void backupOfVersionFourIsRefusedAtVersionThree(@TempDir Path directory) {
+        try (BackupCluster source = new BackupCluster(0, 0, new VersionRange(2, 4))) {
+            source.client(() -> {
+                source.sql("CREATE TABLE t (k int)");
+                source.backup(directory, false, Duration.ZERO);
+                return true;
+            });
+        }
+        try (BackupCluster old = new BackupCluster(1, 1, new VersionRange(2, 3))) {
+            old.client(() -> {
+                assertThatThrownBy(() -> old.restore(directory, null))
+                        .hasMessage("this backup needs cluster version 4");
+                assertThat(old.isClosedForRestore(0)).isFalse();
                 return true;
             });
         }

@@ -2,6 +2,7 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Promise;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.time.Duration;
@@ -42,6 +43,21 @@ final class ForwardedWritersTest {
             writer.run("COMMIT");
             assertThat(scenario.promptly(build.getFirst())).isEmpty();
             assertThat(admin.query("ADMIN CHECK TABLE t")).isEmpty();
+        }
+    }
+
+    @Test
+    void nothingIsForwardedWhileANodeMayRunAnOlderRelease() {
+        try (Scenario scenario = new Scenario()) {
+            scenario.startAs(new VersionRange(2, 3));
+            Connection writer = scenario.connect(2);
+            writer.run("CREATE TABLE t (id serial PRIMARY KEY, v int)");
+            scenario.moveLeaderTo(1);
+            for (int run = 0; run < 20; run++) {
+                writer.pipeline(
+                        List.of("INSERT INTO t (v) VALUES (1)", "INSERT INTO t (v) VALUES (2)"));
+            }
+            assertThat(scenario.metric(2, "quorate_sql_forwarded_total")).isZero();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.codec.VersionRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,34 @@ final class StageTasksTest {
                 assertThat(scenario.metric(1, "quorate_sql_stage_failures_total"))
                         .isEqualTo(limit.equals("0") ? 1 : 0);
             }
+        }
+    }
+
+    @Test
+    void aFunctionStaysOnTheGatewayUntilItsClusterVersionIsActive() {
+        String filter = "EXPLAIN ANALYZE SELECT count(*) FROM t WHERE %s(id::text) <> 0";
+        String join =
+                "SELECT count(*) FROM t a JOIN t b ON a.up = b.up AND %s((a.id + b.id)::text) <> 0";
+        try (Scenario scenario = new Scenario()) {
+            scenario.startAs(new VersionRange(2, 2));
+            Scenario.Connection connection = scenario.connect(1);
+            connection.run(
+                    "CREATE TABLE t AS SELECT i AS id, i AS up FROM generate_series(1, 200) i");
+            connection.run("ANALYZE");
+            assertThat(connection.query(filter.formatted("length"))).contains("Requests");
+            assertThat(connection.query(filter.formatted("hashtext"))).doesNotContain("Requests");
+            connection.run("SET distributed_queries = on");
+            assertThat(connection.query(join.formatted("hashtext"))).contains("200");
+            assertThat(scenario.metric(1, "quorate_sql_stage_attempts_total")).isZero();
+            assertThat(connection.query(join.formatted("length"))).contains("200");
+            assertThat(scenario.metric(1, "quorate_sql_stage_attempts_total")).isPositive();
+
+            scenario.upgrade();
+            connection = scenario.connect(2);
+            assertThat(connection.query(filter.formatted("hashtext"))).contains("Requests");
+            connection.run("SET distributed_queries = on");
+            assertThat(connection.query(join.formatted("hashtext"))).contains("200");
+            assertThat(scenario.metric(2, "quorate_sql_stage_attempts_total")).isPositive();
         }
     }
 }

@@ -1,0 +1,166 @@
+package io.quorate.sql.catalog.store;
+
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.BuiltInTrigger;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.DeclaredDomains;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Inheritance;
+import io.quorate.sql.catalog.Replication;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RowSecurity;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.Types;
+import io.quorate.sql.version.BuiltIn;
+import io.quorate.sql.version.RequiredVersion;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps descriptors out of the catalog until every node can read them. Schema changes and restores share these checks,
+/// which throw 0A000. The binder checks the functions and syntax of stored SQL.
+public final class CatalogVersions {
+    /// A constant in bound SQL, up to the oid of its type.
+    private static final Pattern CONSTANT = Pattern.compile("pg_bound\\.constant\\((\\d{1,9}),");
+
+    private final RequiredVersion required;
+
+    private CatalogVersions(RequiredVersion required) {
+        this.required = required;
+    }
+
+    public static void check(Catalog catalog, int clusterVersion) {
+        RequiredVersion.check(
+                clusterVersion, required -> new CatalogVersions(required).add(catalog));
+    }
+
+    public static void check(TableDescriptor table, int clusterVersion) {
+        RequiredVersion.check(clusterVersion, required -> new CatalogVersions(required).add(table));
+    }
+
+    public static void check(ViewDescriptor view, int clusterVersion) {
+        RequiredVersion.check(clusterVersion, required -> new CatalogVersions(required).add(view));
+    }
+
+    public static void check(TypeDescriptor type, int clusterVersion) {
+        RequiredVersion.check(clusterVersion, required -> new CatalogVersions(required).add(type));
+    }
+
+    public static void check(RoutineDescriptor routine, int clusterVersion) {
+        RequiredVersion.check(
+                clusterVersion, required -> new CatalogVersions(required).add(routine));
+    }
+
+    public static void check(AvailableExtension extension, int clusterVersion) {
+        RequiredVersion.check(
+                clusterVersion, required -> new CatalogVersions(required).add(extension));
+    }
+
+    private void add(Catalog catalog) {
+        required.addIf(!catalog.settings().isEmpty(), ClusterFeature.CLUSTER_SETTINGS);
+        for (DatabaseDescriptor database : catalog.databases()) {
+            database.extensions().forEach(each -> add(AvailableExtension.of(each)));
+            required.addIf(
+                    !database.searchConfigurations().isEmpty(),
+                    ClusterFeature.TEXT_SEARCH_CONFIGURATIONS);
+            required.addIf(
+                    !database.replication().equals(Replication.NONE),
+                    ClusterFeature.LOGICAL_REPLICATION);
+        }
+        for (SchemaObjects objects : catalog.scopes().values()) {
+            required.addIf(DeclaredDomains.areNestedIn(objects), ClusterFeature.NESTED_DOMAINS);
+            required.addIf(Collations.occurIn(objects), ClusterFeature.COLLATIONS);
+            objects.routines().values().forEach(this::add);
+            objects.tables().values().forEach(this::add);
+            objects.views().values().forEach(this::add);
+            objects.types().values().forEach(this::add);
+        }
+    }
+
+    private void add(TableDescriptor table) {
+        for (IndexDescriptor index : table.indexes()) {
+            required.addIf(index.nullsNotDistinct(), ClusterFeature.NULLS_NOT_DISTINCT);
+            required.addIf(!index.attributes().isEmpty(), ClusterFeature.INDEX_ATTRIBUTES);
+        }
+        required.addIf(!table.rowSecurity().equals(RowSecurity.NONE), ClusterFeature.ROW_SECURITY);
+        required.addIf(!table.inheritance().equals(Inheritance.NONE), ClusterFeature.INHERITANCE);
+        for (ColumnDescriptor column : table.columns()) {
+            required.add(column.type());
+            addConstants(column.defaultSql());
+        }
+        table.checks().forEach(check -> addConstants(check.expressionSql()));
+        for (TriggerDescriptor trigger : table.triggers()) {
+            BuiltInTrigger function = BuiltInTrigger.of(trigger);
+            if (function != null) {
+                required.add(BuiltIn.FUNCTION.since(function.oid()), function.sqlName());
+            }
+        }
+        if (table.partitioning() != null) {
+            table.partitioning().allKeys().forEach(this::addConstants);
+        }
+        if (table.query() != null) {
+            addConstants(table.query().definition().sql());
+        }
+    }
+
+    private void add(ViewDescriptor view) {
+        add(view.asTable());
+        addConstants(view.query().sql());
+    }
+
+    private void add(TypeDescriptor type) {
+        required.add(type.type());
+        if (type instanceof TypeDescriptor.DomainType domain) {
+            addConstants(domain.defaultSql());
+            domain.checks().forEach(check -> addConstants(check.expressionSql()));
+        }
+    }
+
+    private void add(RoutineDescriptor routine) {
+        required.add(ClusterFeature.ROUTINES.since(), ClusterFeature.ROUTINES.description());
+        addType(routine.typeOid());
+        routine.parameters().forEach(parameter -> addType(parameter.typeOid()));
+        if (routine.body() instanceof RoutineDescriptor.Aggregation steps) {
+            addType(steps.typeOid());
+            for (long function :
+                    List.of(
+                            steps.transitionFunction(),
+                            steps.finalFunction(),
+                            steps.combineFunction())) {
+                required.add(
+                        BuiltIn.FUNCTION.since(function),
+                        "a support function of " + routine.name());
+            }
+        }
+    }
+
+    private void add(AvailableExtension extension) {
+        required.add(
+                BuiltIn.EXTENSION.since(extension.sqlName()),
+                "extension \"" + extension.sqlName() + "\"");
+    }
+
+    private void addConstants(@Nullable String sql) {
+        if (sql != null) {
+            CONSTANT.matcher(sql)
+                    .results()
+                    .forEach(constant -> addType(Long.parseLong(constant.group(1))));
+        }
+    }
+
+    private void addType(long oid) {
+        SqlType type = Types.byOid((int) oid);
+        if (type != null) {
+            required.add(type);
+        }
+    }
+}

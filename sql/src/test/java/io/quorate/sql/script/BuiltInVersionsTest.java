@@ -1,0 +1,112 @@
+package io.quorate.sql.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.codec.VersionRange;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Session;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.BuiltInTrigger;
+import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.type.ExtensionTypes;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.Types;
+import io.quorate.sql.version.BuiltIn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Compares the built-in objects with those that release 0.3.0 has.
+final class BuiltInVersionsTest {
+    private static final Path RELEASED = Path.of("src/test/resources/released/built-ins-0.3.0.txt");
+
+    private final LoneNode node = new LoneNode();
+
+    /// Fails if an object is removed, or if a new one takes a released oid or is added to `released.tsv`.
+    @Test
+    void exactlyTheObjectsOfTheReleaseBelongToItsClusterVersion() throws IOException {
+        Set<String> released = new TreeSet<>();
+        for (String line : Files.readAllLines(RELEASED)) {
+            if (!line.startsWith("#")) {
+                String[] words = line.split(" ", -1);
+                Stream.of(words).skip(1).forEach(object -> released.add(words[0] + " " + object));
+            }
+        }
+        Map<String, Integer> versions = currentVersions();
+        assertThat(released)
+                .as("removed, or not counted as released")
+                .filteredOn(each -> versions.getOrDefault(each, 4) > 3)
+                .isEmpty();
+        assertThat(versions.keySet())
+                .as("new, but counted as released")
+                .filteredOn(each -> versions.get(each) <= 3 && !released.contains(each))
+                .isEmpty();
+    }
+
+    @Test
+    void anUnlistedObjectHasTheNewestVersion() {
+        assertThat(BuiltIn.FUNCTION.since(16_383)).isEqualTo(VersionRange.SUPPORTED.newest());
+        assertThat(BuiltIn.SETTING.since("next_setting"))
+                .isEqualTo(VersionRange.SUPPORTED.newest());
+    }
+
+    @Test
+    void theSetClauseOfARoutineWaitsForItsValue() {
+        String create = "CREATE OR REPLACE FUNCTION f() RETURNS int SET %s RETURN hashtext('a')";
+        node.setClusterVersion(3);
+        try (Session session = open()) {
+            for (String old : List.of("role = quorate", "app.tenant = 1", "TimeZone = 'UTC'")) {
+                assertThat(SessionScriptTest.answer(session, create.formatted(old)))
+                        .containsExactly("CREATE FUNCTION");
+            }
+            String later = create.formatted("synchronous_commit = off");
+            assertThat(SessionScriptTest.answer(session, later).getFirst())
+                    .endsWith("needs cluster version 4");
+            node.setClusterVersion(4);
+            assertThat(SessionScriptTest.answer(session, later)).containsExactly("CREATE FUNCTION");
+        }
+    }
+
+    private Map<String, Integer> currentVersions() {
+        Map<String, Integer> versions = new TreeMap<>();
+        Functions functions = Functions.builtin();
+        functions.all().forEach(each -> put(BuiltIn.FUNCTION, each.oid(), each.name(), versions));
+        functions
+                .operators()
+                .all()
+                .forEach(each -> put(BuiltIn.OPERATOR, each.oid(), each.symbol(), versions));
+        for (BuiltInTrigger each : BuiltInTrigger.values()) {
+            put(BuiltIn.FUNCTION, each.oid(), each.sqlName(), versions);
+        }
+        Stream.concat(
+                        Types.all().stream(),
+                        ExtensionTypes.ALL.stream()
+                                .flatMap(each -> Stream.of(each, SqlType.arrayOf(each))))
+                .forEach(each -> put(BuiltIn.TYPE, each.oid(), each.name(), versions));
+        for (AvailableExtension each : AvailableExtension.values()) {
+            versions.put("EXTENSION " + each.sqlName(), BuiltIn.EXTENSION.since(each.sqlName()));
+        }
+        try (Session session = open()) {
+            for (String name :
+                    SessionScriptTest.answer(session, "SELECT lower(name) FROM pg_settings")) {
+                versions.put("SETTING " + name, BuiltIn.SETTING.since(name));
+            }
+        }
+        return versions;
+    }
+
+    private static void put(BuiltIn kind, long oid, String name, Map<String, Integer> versions) {
+        versions.put(kind + " " + oid + ":" + name, kind.since(oid));
+    }
+
+    private Session open() {
+        return node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
+    }
+}
