@@ -28,8 +28,9 @@ record ConstraintReads(TransactionParts parts, RowLocking locking, TransactionRe
         buffer.hideNothing();
         try {
             for (Timestamp least = parts.locks().latestForUpdate(); ; least = Timestamp.MAX) {
+                StatementView.Snapshot latest = snapshots.forCheck(least);
                 try {
-                    return snapshots.at(snapshots.forCheck(least), check);
+                    return snapshots.at(latest, check);
                 } catch (QuorateException error) {
                     if (error.code() != ErrorCode.NEWER_ROW) {
                         throw error;
@@ -49,7 +50,7 @@ record ConstraintReads(TransactionParts parts, RowLocking locking, TransactionRe
             keys.forEach(key -> locks.note(key, mode, read));
             return;
         }
-        List<ByteSlice> missing = keys.stream().filter(key -> !locks.holds(key, mode)).toList();
+        List<ByteSlice> missing = keys.stream().filter(key -> !locking.covers(key, mode)).toList();
         if (locks.takeDespiteNewer(missing, new HeldLock(mode, read))) {
             throw Conflicts.newerRow(true);
         }

@@ -12,7 +12,9 @@ import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.WriteHorizon;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.lock.Conflicts;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a cursor reads after its statement has ended: that statement's snapshot, and the writes up to then.
@@ -23,21 +25,22 @@ final class CursorView implements InternalTransaction.InternalView {
     private final TransactionLocks locks;
     private final TransactionReads reads;
     private final RowLocking locking;
-    private final StatementView.Snapshot snapshot;
+    private final BooleanSupplier isPlanValid;
     private final WriteHorizon horizon;
     private final int hiddenAtStart;
+    private StatementView.Snapshot snapshot;
+    private boolean areRowsGone;
 
     CursorView(
-            Isolation isolation,
-            Snapshots snapshots,
-            MutationBuffer buffer,
-            TransactionLocks locks,
+            TransactionParts parts,
             TransactionReads reads,
-            RowLocking locking) {
-        this.isolation = isolation;
-        this.snapshots = snapshots;
-        this.buffer = buffer;
-        this.locks = locks;
+            RowLocking locking,
+            BooleanSupplier isPlanValid) {
+        this.isolation = parts.options().isolation();
+        this.snapshots = parts.snapshots();
+        this.buffer = parts.buffer();
+        this.locks = parts.locks();
+        this.isPlanValid = isPlanValid;
         this.reads = reads;
         this.locking = locking;
         this.snapshot = snapshots.snapshot();
@@ -50,12 +53,7 @@ final class CursorView implements InternalTransaction.InternalView {
         int hidden = buffer.hiddenFrom();
         buffer.hideSince(Math.min(hiddenAtStart, horizon.mark()));
         try {
-            snapshots.<@Nullable Void>at(
-                    snapshot,
-                    () -> {
-                        action.run();
-                        return null;
-                    });
+            snapshots.runAt(snapshot, action);
         } finally {
             buffer.hideSince(hidden);
         }
@@ -98,8 +96,23 @@ final class CursorView implements InternalTransaction.InternalView {
         LockedRow row = locking.lock(List.of(key), mode, wait).getFirst();
         ByteSlice value =
                 mode == RowLock.KEY_SHARE && row.value() != null ? reads.get(key) : row.value();
+        areRowsGone |= !row.skipped() && value == null;
         return row.skipped() || value == null
                 ? null
                 : new LatestRow(value, refresh && !value.equals(seen));
+    }
+
+    @Override
+    public boolean renewIfRowsAreGone() {
+        if (!areRowsGone || isolation != Isolation.READ_COMMITTED) {
+            return false;
+        }
+        areRowsGone = false;
+        snapshots.renew();
+        snapshot = snapshots.snapshot();
+        if (!isPlanValid.getAsBoolean()) {
+            throw Conflicts.newerRow(false);
+        }
+        return true;
     }
 }

@@ -25,11 +25,13 @@ import io.quorate.txn.internal.InsertChecks;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import io.quorate.txn.internal.LockChecks;
+import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.ReadSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +47,7 @@ final class PercolatorTransaction
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
     private final TransactionParts parts;
-    private final Isolation isolation;
+
     private final TransactionLifetime lifetime;
     private final MutationBuffer buffer;
     private final TransactionLocks locks;
@@ -65,6 +67,9 @@ final class PercolatorTransaction
     /// What [#start] returns if the true start is a spare timestamp, which may precede earlier transactions of the session.
     private @Nullable Timestamp shownStart;
 
+    /// See [#setPlanCheck].
+    private BooleanSupplier isPlanValid = () -> true;
+
     private record Savepoint(int writes, TransactionLocks.Mark locks) {}
 
     PercolatorTransaction(Services services, TransactionOptions options) {
@@ -76,14 +81,14 @@ final class PercolatorTransaction
                 options.isolation() == Isolation.SERIALIZABLE && !options.readOnly()
                         ? new ReadSet(services.memory())
                         : null;
-        isolation = options.isolation();
+
         lifetime = new TransactionLifetime(services, options.readOnly());
         buffer =
                 new MutationBuffer(
                         services.memory(),
                         maySpill ? () -> new SpillFile(services.env().disk(), start()) : null);
         locks = new TransactionLocks(services, options, buffer, lifetime::age);
-        snapshots = new Snapshots(services, isolation, lifetime, readSet);
+        snapshots = new Snapshots(services, options.isolation(), lifetime, readSet);
         reads = new TransactionReads(services, lifetime, snapshots, buffer, readSet);
         locking = new RowLocking(services, options, lifetime, snapshots, buffer, locks, reads);
         writes =
@@ -151,6 +156,7 @@ final class PercolatorTransaction
         lifetime.checkRunning();
         locking.discardDeferred();
         markStatement();
+        isPlanValid = () -> true;
         reads.dropPrefetched();
         snapshots.renew();
     }
@@ -173,7 +179,22 @@ final class PercolatorTransaction
 
     @Override
     public void runRestartable(int attempt, Runnable statement) {
-        locks.runs().run(attempt, statement);
+        StatementRuns runs = locks.runs();
+        BooleanSupplier isValid = isPlanValid;
+        snapshots.runChecked(
+                () -> {
+                    if (!isValid.getAsBoolean()) {
+                        // A function's exception handler may catch the error.
+                        runs.markStale();
+                        throw Conflicts.newerRow(true);
+                    }
+                },
+                () -> runs.run(attempt, statement));
+    }
+
+    @Override
+    public void setPlanCheck(BooleanSupplier isValid) {
+        isPlanValid = isValid;
     }
 
     @Override
@@ -207,7 +228,8 @@ final class PercolatorTransaction
         int hidden = buffer.hiddenFrom();
         int entered = buffer.mark();
         NestedWrites earlier = nestedWrites;
-        StatementView view = snapshots.view();
+        BooleanSupplier ownPlan = isPlanValid;
+        Runnable resumeView = nesting == Nesting.SAME_VIEW ? () -> {} : snapshots.suspend();
         Runnable resumeLocking = locking.suspend();
         Runnable resumeRuns = locks.suspendRuns();
         if (nesting == Nesting.SAME_VIEW) {
@@ -219,9 +241,8 @@ final class PercolatorTransaction
         return () -> {
             resumeRuns.run();
             resumeLocking.run();
-            if (nesting != Nesting.SAME_VIEW) {
-                snapshots.resume(view);
-            }
+            resumeView.run();
+            isPlanValid = ownPlan;
             statementMark = mark;
             nestedWrites = earlier;
             buffer.hideSince(hidden);
@@ -318,6 +339,9 @@ final class PercolatorTransaction
 
     @Override
     public @Nullable ByteSlice get(ByteSlice key) {
+        if (nestedWrites != null) {
+            buffer.markRead(key, nestedWrites);
+        }
         return reads.get(key);
     }
 
@@ -398,7 +422,7 @@ final class PercolatorTransaction
     @Override
     public View view() {
         lifetime.checkRunning();
-        return new CursorView(isolation, snapshots, buffer, locks, reads, locking);
+        return new CursorView(parts, reads, locking, isPlanValid);
     }
 
     // Locking.
@@ -472,14 +496,23 @@ final class PercolatorTransaction
 
     @Override
     public void put(ByteSlice key, ByteSlice value) {
+        requireOwnVersionRead(key);
         showNestedWrites();
         writes.put(key, value);
     }
 
     @Override
     public void delete(ByteSlice key) {
+        requireOwnVersionRead(key);
         showNestedWrites();
         writes.delete(key);
+    }
+
+    /// The statement's view lacks the versions that its functions and triggers write. It may replace one only after [#get].
+    private void requireOwnVersionRead(ByteSlice key) {
+        if (nestedWrites != null && buffer.isUnreadIn(key, nestedWrites)) {
+            throw Conflicts.changedByNested();
+        }
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.LockedRows;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -20,7 +21,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Locks rows for statements: decides which keys need a request and at what timestamp, and returns the locked values.
 /// [TransactionLocks] keeps what is held.
+///
+/// A held lock rules out conflicting commits only after its own timestamp. A function or trigger locks at a later snapshot
+/// than its calling statement, so a statement relies on a lock only if that [covers][#covers] its snapshot. Otherwise it
+/// requests the lock again, in place of the read of the row.
 final class RowLocking {
     /// Deferred locks are taken when there are this many, or else at the end of the statement.
     private static final int DEFERRED_MAX = 1 << 15;
@@ -65,6 +69,26 @@ final class RowLocking {
         return options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
     }
 
+    /// Whether the key is locked, and has no conflicting commit that the statement's view lacks. A snapshot that is yet to
+    /// be chosen lacks none, and a stale run is discarded anyway.
+    boolean covers(ByteSlice key, RowLock mode) {
+        Timestamp snapshot = snapshots.timestampIfChosen();
+        return snapshot == null || locks.runs().isStale()
+                ? locks.holds(key, mode)
+                : locks.table().covers(key, mode, snapshot);
+    }
+
+    /// Before a write under a lock: makes the run stale unless the version in the statement's view is the newest.
+    void requireNewest(ByteSlice key) {
+        if (!covers(key, RowLock.SHARE)) {
+            locks.takeKeys(
+                    List.of(key),
+                    new HeldLock(RowLock.NO_KEY_UPDATE, snapshots.timestamp()),
+                    WaitPolicy.WAIT,
+                    null);
+        }
+    }
+
     List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
         return lock(keys, mode, wait, false);
     }
@@ -93,14 +117,14 @@ final class RowLocking {
     private List<LockedRow> lock(
             List<ByteSlice> keys, RowLock mode, WaitPolicy wait, boolean inOrder) {
         lifetime.checkWritable();
-        Set<ByteSlice> inserted = takeInserted(keys, mode);
+        takeInserted(keys, mode);
         SortedSet<ByteSlice> fresh = new TreeSet<>();
         SortedSet<ByteSlice> fromSnapshot = new TreeSet<>();
         for (ByteSlice key : keys) {
             if (!isPessimistic()) {
                 locks.note(key, mode, snapshots.timestamp());
             }
-            (isPessimistic() && !locks.holds(key, mode) ? fresh : fromSnapshot).add(key);
+            (isPessimistic() && needsRequest(key, mode) ? fresh : fromSnapshot).add(key);
         }
         Map<ByteSlice, LockedRow> taken =
                 fresh.isEmpty()
@@ -109,7 +133,7 @@ final class RowLocking {
                                 fresh, new HeldLock(mode, snapshots.timestamp()), wait, inOrder);
         // A stale run goes on with the values of its snapshot.
         fresh.stream().filter(key -> !taken.containsKey(key)).forEach(fromSnapshot::add);
-        fromSnapshot.removeAll(inserted);
+        fromSnapshot.removeIf(buffer::shows);
         // What a lock protects needs no validation, and KEY SHARE must not conflict with an update
         // there either.
         ValueBudget budget = ValueBudget.ofLocks();
@@ -141,20 +165,26 @@ final class RowLocking {
         return new LockedRows(keys, rows, mode, this::lockedValue);
     }
 
-    /// An inserted key counts as checked once its lock is held, and a function or trigger may lock it before the inserting
-    /// statement does. Returns the keys that it checked.
-    private Set<ByteSlice> takeInserted(List<ByteSlice> keys, RowLock mode) {
+    /// KEY SHARE asks only whether the row exists, which the transaction's own write answers.
+    private boolean needsRequest(ByteSlice key, RowLock mode) {
+        return mode == RowLock.KEY_SHARE && buffer.shows(key)
+                ? !locks.holds(key, mode)
+                : !covers(key, mode);
+    }
+
+    /// Checks inserted keys for duplicates. Such a key counts as checked once it is locked, and a function or trigger may
+    /// lock it before the inserting statement does.
+    private void takeInserted(List<ByteSlice> keys, RowLock mode) {
         if (!isPessimistic() || !mode.covers(RowLock.NO_KEY_UPDATE)) {
-            return Set.of();
+            return;
         }
         SortedSet<ByteSlice> unchecked = new TreeSet<>();
         for (ByteSlice key : keys) {
-            if (buffer.mustNotExist(key) && !locks.holds(key, RowLock.NO_KEY_UPDATE)) {
+            if (buffer.mustNotExist(key) && !covers(key, RowLock.NO_KEY_UPDATE)) {
                 unchecked.add(key);
             }
         }
         takeAbsent(unchecked, mode);
-        return unchecked;
     }
 
     /// Locks keys, given in order, and fails for one that exists.
@@ -176,9 +206,10 @@ final class RowLocking {
     @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
         lifetime.checkWritable();
         if (!isPessimistic()) {
+            Timestamp snapshot = snapshots.timestamp();
             ByteSlice value = reads.get(key);
             if (value != null) {
-                locks.note(key, mode, snapshots.timestamp());
+                locks.note(key, mode, snapshot);
             }
             return value;
         }
@@ -208,6 +239,10 @@ final class RowLocking {
         HeldLock held = locks.held(key);
         if (held != null && held.since().isAfter(least)) {
             snapshots.markAheadOfOracle();
+            if (locks.runs().isRunning() && snapshots.isUsed()) {
+                // The run has read other rows at its snapshot. The next one has the lock.
+                throw Conflicts.newerRow(true);
+            }
             snapshots.renew();
         }
         return value;
@@ -223,7 +258,7 @@ final class RowLocking {
     }
 
     void defer(ByteSlice key, RowLock mode) {
-        if (!locks.holds(key, mode)) {
+        if (!covers(key, mode)) {
             deferred.merge(key, mode, RowLock::orStronger);
             if (deferred.size() >= DEFERRED_MAX) {
                 takeDeferred();
@@ -240,7 +275,7 @@ final class RowLocking {
             List<ByteSlice> absent = new ArrayList<>();
             List<ByteSlice> others = new ArrayList<>();
             deferred.forEach((key, wanted) -> {
-                if (wanted == mode && !locks.holds(key, mode)) {
+                if (wanted == mode && !covers(key, mode)) {
                     (buffer.mustNotExist(key) ? absent : others).add(key);
                 }
             });

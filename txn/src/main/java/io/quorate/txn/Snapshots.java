@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// Owns a transaction's [StatementView]. Code that needs a timestamp or a reader asks [#snapshot], which chooses one if
 /// need be, under the transaction's hold on garbage collection. Only [#renew] gives a snapshot up.
 ///
+/// A statement's plan is checked at its first snapshot by the caller. Every later snapshot comes from [#draw], which has
+/// the plan checked again.
+///
 /// Timestamps are drawn as late as possible: the start with the first statement, a READ COMMITTED snapshot with the
 /// first read of its statement. While a transaction only reads newest versions, it draws none.
 final class Snapshots {
@@ -37,6 +40,12 @@ final class Snapshots {
     /// Whether sibling leaves read the same snapshot, so that it must stay.
     private boolean isShared;
 
+    /// Throws unless the running statement's plan is valid at the view; null outside [#runChecked].
+    private @Nullable Runnable planCheck;
+
+    /// Whether the running statement has asked for its snapshot.
+    private boolean isUsed;
+
     Snapshots(
             Services services,
             Isolation isolation,
@@ -50,13 +59,54 @@ final class Snapshots {
 
     /// The statement's snapshot, which is chosen now if it has none.
     StatementView.Snapshot snapshot() {
+        isUsed = true;
         if (view instanceof StatementView.Snapshot chosen) {
             return chosen;
         }
         if (!isPerStatement) {
             return choose(lifetime.transactionSnapshot());
         }
-        return choose(lifetime.hasStarted() ? services.oracle().next() : lifetime.start());
+        StatementView.Snapshot drawn = draw();
+        view = drawn;
+        return drawn;
+    }
+
+    /// A snapshot of all that has committed by now, at which the running statement's plan is valid. SERIALIZABLE does not
+    /// validate its reads.
+    StatementView.Snapshot draw() {
+        if (isShared) {
+            throw Conflicts.newerRow(false);
+        }
+        Timestamp now = lifetime.hasStarted() ? services.oracle().next() : lifetime.start();
+        StatementView.Snapshot drawn = new StatementView.Snapshot(now, newReader(now, null));
+        if (planCheck != null && isPerStatement) {
+            runAt(drawn, planCheck);
+        }
+        return drawn;
+    }
+
+    /// Runs a statement with a check of its plan, which each new snapshot has to pass.
+    void runChecked(Runnable check, Runnable statement) {
+        Runnable outer = planCheck;
+        planCheck = check;
+        isUsed = false;
+        try {
+            statement.run();
+        } finally {
+            planCheck = outer;
+        }
+    }
+
+    /// Whether the statement of [#runChecked] may have read at its snapshot.
+    boolean isUsed() {
+        return isUsed;
+    }
+
+    /// Throws NEWER_ROW if the view has the key's value without a timestamp, so that no commit could check it.
+    void requireTimestampOf(ByteSlice key) {
+        if (view instanceof StatementView.Newest newest && newest.key().equals(key)) {
+            throw Conflicts.newerRow(true);
+        }
     }
 
     Timestamp timestamp() {
@@ -96,13 +146,9 @@ final class Snapshots {
         if (isPerStatement && !least.isAfter(timestamp())) {
             return snapshot();
         }
-        if (isShared) {
-            throw Conflicts.newerRow(false);
-        }
         lifetime.start();
         markAheadOfOracle();
-        Timestamp now = services.oracle().next();
-        return new StatementView.Snapshot(now, newReader(now, null));
+        return draw();
     }
 
     /// Reads at the snapshot of the root transaction. What would replace it fails with SERIALIZATION_FAILURE.
@@ -136,7 +182,7 @@ final class Snapshots {
                 };
     }
 
-    /// Runs an action at an earlier snapshot of this transaction, and then returns to the present view.
+    /// Runs an action at another snapshot of this transaction, and then returns to the present view.
     <T extends @Nullable Object> T at(StatementView.Snapshot earlier, Supplier<T> action) {
         StatementView outer = view;
         view = earlier;
@@ -147,16 +193,30 @@ final class Snapshots {
         }
     }
 
-    /// For [#resume], while other statements run inside this one.
-    StatementView view() {
-        return view;
+    void runAt(StatementView.Snapshot other, Runnable action) {
+        this.<@Nullable Void>at(
+                other,
+                () -> {
+                    action.run();
+                    return null;
+                });
     }
 
-    /// The transaction's hold on garbage collection has covered the view meanwhile.
-    void resume(StatementView suspended) {
-        if (!(suspended instanceof StatementView.Initial)) {
-            view = suspended;
-        }
+    /// Puts the view aside while other statements run inside this one; the result restores it. The transaction's hold on
+    /// garbage collection covers it meanwhile.
+    Runnable suspend() {
+        StatementView suspended = view;
+        Runnable check = planCheck;
+        boolean wasUsed = isUsed;
+        planCheck = null;
+        return () -> {
+            boolean hasBegunSince =
+                    suspended instanceof StatementView.Initial
+                            && !(view instanceof StatementView.Initial);
+            view = hasBegunSince ? StatementView.UNCHOSEN : suspended;
+            planCheck = check;
+            isUsed = wasUsed;
+        };
     }
 
     /// The committed value of a key in the view.

@@ -51,6 +51,22 @@ final class StatementRuns {
         }
     }
 
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    boolean isStale() {
+        return isStale;
+    }
+
+    /// Dooms the run. Throws NEWER_ROW at once outside of [#run].
+    void markStale() {
+        if (!isRunning) {
+            throw Conflicts.newerRow(true);
+        }
+        isStale = true;
+    }
+
     boolean isRerun() {
         return attempt > 0;
     }
@@ -61,10 +77,9 @@ final class StatementRuns {
 
     /// Throws NEWER_ROW at once outside of [#run].
     void locked(PessimisticLocker.Result result) {
-        if (result.metNewer() && !isRunning) {
-            throw Conflicts.newerRow(true);
+        if (result.metNewer()) {
+            markStale();
         }
-        isStale |= result.metNewer();
         metDeleted |= result.metDeleted();
     }
 

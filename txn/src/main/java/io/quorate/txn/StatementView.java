@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | `Initial`, `Unchosen` | `Newest` | a READ COMMITTED statement reads one key and nothing else |
 /// | any other | `Snapshot` | something needs a timestamp; the first statement begins |
-/// | any | `Unchosen` | at READ COMMITTED, a later statement begins, one restarts, or it locks a newer version |
+/// | any | `Unchosen` | at READ COMMITTED, a later statement begins, one restarts, or it locks a newer version before it has read |
 sealed interface StatementView {
     StatementView INITIAL = new Initial();
     StatementView UNCHOSEN = new Unchosen();

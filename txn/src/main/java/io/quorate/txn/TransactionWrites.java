@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Buffers a transaction's writes, each with its *floor*: the timestamp after which another transaction's version of the
 /// key is a conflict.
+///
+/// A write is taken to be computed from the version of the key in its statement's view, or from its absence there. No
+/// caller has a say in that. Without a lock the view's timestamp is the floor, which the commit checks. Under a lock the
+/// version is checked here.
 final class TransactionWrites {
     private static final int CHECKED_KEYS_MAX = 256;
 
@@ -101,8 +105,14 @@ final class TransactionWrites {
     private void write(ByteSlice key, @Nullable ByteSlice value) {
         Write before = buffer.get(key);
         HeldLock held = locks.held(key);
-        Timestamp floor =
-                held == null || held.mode() == RowLock.KEY_SHARE ? floorOver(before) : held.since();
+        Timestamp floor;
+        if (held == null || held.mode() == RowLock.KEY_SHARE) {
+            snapshots.requireTimestampOf(key);
+            floor = floorOver(before);
+        } else {
+            locking.requireNewest(key);
+            floor = held.since();
+        }
         noteReplaced(key, before);
         buffer.put(key, value, before == null ? null : before.duplicate(), floor);
     }
@@ -132,7 +142,7 @@ final class TransactionWrites {
         // A row that this transaction deleted is one that it knows to exist.
         DuplicateError atCommit = before == null ? duplicate : before.duplicate();
         if (before == null
-                && locks.holds(key, RowLock.NO_KEY_UPDATE)
+                && locking.covers(key, RowLock.NO_KEY_UPDATE)
                 && snapshots.reader().get(key) != null) {
             throw duplicate.of(key, value);
         }

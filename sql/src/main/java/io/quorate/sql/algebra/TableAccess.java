@@ -11,18 +11,16 @@ import org.jspecify.annotations.Nullable;
 /// How a statement reads stored tables, its subqueries and common table expressions included.
 ///
 /// @param locked the tables under a locking clause such as FOR UPDATE
-/// @param scans how often the statement names a stored table to read it
 /// @param readsTrees whether some scan has a [TableTree]
 /// @param hasConditionalUpsert whether it has ON CONFLICT DO UPDATE … WHERE, which also locks the rows that it leaves unchanged
 public record TableAccess(
         List<TableDescriptor> scanned,
         List<TableDescriptor> locked,
-        int scans,
         boolean readsSystemViews,
         boolean readsTrees,
         boolean hasConditionalUpsert) {
     public static final TableAccess NONE =
-            new TableAccess(List.of(), List.of(), 0, false, false, false);
+            new TableAccess(List.of(), List.of(), false, false, false);
 
     public static TableAccess of(BoundStatement statement) {
         Collector found = new Collector();
@@ -30,7 +28,6 @@ public record TableAccess(
         return new TableAccess(
                 List.copyOf(found.scanned.values()),
                 List.copyOf(found.locked.values()),
-                found.scans,
                 found.readsSystemViews,
                 found.readsTrees,
                 found.hasConditionalUpsert);
@@ -44,7 +41,7 @@ public record TableAccess(
     private static final class Collector {
         private final Map<Long, TableDescriptor> scanned = new TreeMap<>();
         private final Map<Long, TableDescriptor> locked = new TreeMap<>();
-        private int scans;
+
         private boolean readsSystemViews;
         private boolean readsTrees;
         private boolean hasConditionalUpsert;
@@ -121,7 +118,7 @@ public record TableAccess(
             }
             if (rel instanceof Rel.Scan scan && scan.relation() instanceof TableDescriptor table) {
                 scanned.put(table.oid(), table);
-                scans++;
+
                 readsTrees |= scan.tree() != null;
             } else if (rel instanceof Rel.Scan) {
                 readsSystemViews = true;

@@ -140,9 +140,7 @@ public final class CompiledPlan {
                                 evaluators,
                                 operators,
                                 new ConstraintChecks(context.deferred()));
-        if (physical.access().scans() > 1) {
-            run.noteSeveralScans();
-        }
+
         return new RootExecution(physical.root(), pointScan, run);
     }
 

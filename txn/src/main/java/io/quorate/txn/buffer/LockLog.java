@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,6 +31,17 @@ public final class LockLog {
     public @Nullable HeldLock get(ByteSlice key) {
         int entry = order.get(key);
         return entry == WriteLog.NONE ? null : lockAt(entry);
+    }
+
+    /// Whether an entry of the key, the last or one that it replaced, has at least that mode and is not after that timestamp.
+    public boolean covers(ByteSlice key, RowLock mode, Timestamp since) {
+        for (int entry = order.get(key); entry != WriteLog.NONE; entry = log.replaced(entry)) {
+            HeldLock lock = lockAt(entry);
+            if (lock.mode().covers(mode) && !lock.since().isAfter(since)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// The entry at a position before the [mark][#mark].

@@ -342,6 +342,16 @@ public final class MutationBuffer {
         return writes.contains(find(key));
     }
 
+    /// Notes that a statement has read the shown write of a key, if that is one of its nested statements'.
+    public void markRead(ByteSlice key, NestedWrites writes) {
+        writes.markRead(shown(find(key), hiddenFrom));
+    }
+
+    /// Whether the newest write of a key is a nested statement's, and not [marked][#markRead].
+    public boolean isUnreadIn(ByteSlice key, NestedWrites writes) {
+        return writes.isUnread(find(key));
+    }
+
     public boolean isWrittenSince(ByteSlice key, int mark) {
         return find(key) >= mark;
     }

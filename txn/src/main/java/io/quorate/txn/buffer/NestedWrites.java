@@ -1,6 +1,7 @@
 package io.quorate.txn.buffer;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /// The parts of the write log that statements inside one statement wrote.
 
@@ -9,6 +10,9 @@ public final class NestedWrites {
     private int[] bounds = new int[2];
 
     private int size;
+
+    /// The positions of the writes that the enclosing statement has read by key.
+    private final BitSet read = new BitSet(0);
 
     /// @param from not before the end of the last part
     public void add(int from, int to) {
@@ -26,6 +30,16 @@ public final class NestedWrites {
     public boolean contains(int position) {
         int found = Arrays.binarySearch(bounds, 0, size, position);
         return found >= 0 ? found % 2 == 0 : ~found % 2 == 1;
+    }
+
+    void markRead(int position) {
+        if (contains(position)) {
+            read.set(position - bounds[0]);
+        }
+    }
+
+    boolean isUnread(int position) {
+        return contains(position) && !read.get(position - bounds[0]);
     }
 
     public boolean covers(int from, int to) {

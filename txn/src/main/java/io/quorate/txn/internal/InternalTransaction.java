@@ -12,6 +12,7 @@ import io.quorate.txn.api.WaitPolicy;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The [Transaction] that Quorate's own classes implement. The released interface has default methods so that older
@@ -86,9 +87,17 @@ public interface InternalTransaction extends Transaction, NestingTransaction {
     @Override
     void dependOn(Timestamp commit);
 
+    /// Tells how to check the plan of the statement that has begun. Inside [#runRestartable] or a [#view], each further
+    /// snapshot of the statement must pass the check, which reads at that snapshot.
+    void setPlanCheck(BooleanSupplier isValid);
+
     /// A [View] that cannot ignore the lock mode.
     interface InternalView extends View {
         @Override
         @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait);
+
+        /// Inside [#read]: moves the view to a new snapshot if [#lock] has found a row gone, which may exist under another
+        /// key now. Returns whether it did.
+        boolean renewIfRowsAreGone();
     }
 }

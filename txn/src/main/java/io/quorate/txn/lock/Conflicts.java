@@ -24,6 +24,13 @@ public final class Conflicts {
                 .withHint("Run the transaction again.");
     }
 
+    /// A statement would overwrite what a function or trigger inside it has written, without having read that.
+    public static QuorateException changedByNested() {
+        return new QuorateException(
+                ErrorCode.TRIGGERED_DATA_CHANGE_VIOLATION,
+                "tuple was already modified by an operation triggered by the current command");
+    }
+
     public static QuorateException lostLock() {
         return rolledBack("a row lock was lost and another transaction took it", false);
     }

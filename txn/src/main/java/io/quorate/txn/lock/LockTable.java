@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.buffer.LockLog;
 import java.util.List;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// The pessimistic locks of one transaction.
 public final class LockTable {
     private final LockLog held = new LockLog();
+
+    /// A cache of held locks that a region has found free of conflicts since an earlier timestamp than their own.
+    private @Nullable LockLog confirmed;
 
     /// Keys that may have a stronger lock than `held` says: a request went unanswered, or a release is due.
     private final SortedSet<ByteSlice> perhaps = new TreeSet<>();
@@ -43,6 +47,12 @@ public final class LockTable {
     /// Null if this transaction has no lock on the key.
     public @Nullable HeldLock get(ByteSlice key) {
         return held.get(key);
+    }
+
+    /// Whether the key is held in that mode, and is known to have no conflicting commit after a snapshot.
+    public boolean covers(ByteSlice key, RowLock mode, Timestamp snapshot) {
+        return held.covers(key, mode, snapshot)
+                || (confirmed != null && confirmed.covers(key, mode, snapshot));
     }
 
     /// The latest at which a key was ever locked; zero where none was.
@@ -82,6 +92,9 @@ public final class LockTable {
     /// goes last, so no remaining lock names a released one.
     public SortedSet<ByteSlice> rollbackTo(int mark) {
         SortedSet<ByteSlice> keys = held.rollbackTo(mark);
+        if (!keys.isEmpty()) {
+            confirmed = null;
+        }
         perhaps.addAll(keys);
         if (held.isEmpty()) {
             primary = null;
@@ -103,9 +116,19 @@ public final class LockTable {
                         key,
                         new HeldLock(lock.mode(), Timestamp.max(before.since(), lock.since())));
             }
+            if (before != null && before.since().isAfter(lock.since())) {
+                confirm(key, lock);
+            }
         }
         latestForUpdate = Timestamp.max(latestForUpdate, lock.since());
         Check.that(held.get(withPrimary) != null, "the primary is locked first");
+    }
+
+    private void confirm(ByteSlice key, HeldLock lock) {
+        if (confirmed == null) {
+            confirmed = new LockLog();
+        }
+        confirmed.put(key, lock);
     }
 
     void clearPerhaps() {

@@ -8,21 +8,27 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.spill.Account;
+import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.InternalTransaction.InternalView;
 import io.quorate.txn.internal.NestingTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Locks the rows that pass, for FOR UPDATE and its weaker forms. After a row that is newer than the snapshot, the
-/// transaction has the statement run again. A cursor cannot do that, and rechecks the row instead.
+/// transaction has the statement run again. A cursor cannot do that, and rechecks the row instead. If a row is gone, its key may
+/// have changed: the cursor then ends with the rows of a newer snapshot that it has not returned.
 ///
 /// Rows that are certain to be asked for are locked in batches. No other row is locked before it is asked for.
 public final class LockRowsOperator implements Operator {
@@ -41,6 +47,11 @@ public final class LockRowsOperator implements Operator {
     private int batchRowsMax = 1;
     private final Deque<@Nullable Object[]> locked = new ArrayDeque<>(1);
     private boolean isDrained;
+
+    /// The keys of each row that a cursor has returned. Looked up by key only.
+    private final Set<List<ByteSlice>> returned = new HashSet<>();
+
+    private @Nullable Account returnedKeys;
 
     public LockRowsOperator(Operator input, PlanNode.LockRows node, Frame frame) {
         this.input = input;
@@ -154,13 +165,37 @@ public final class LockRowsOperator implements Operator {
     }
 
     private @Nullable Object @Nullable [] nextOfCursor(Transaction.View cursor) {
-        for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
-            @Nullable Object[] latest = lockLatest(cursor, row);
+        while (true) {
+            Cancellation.step();
+            @Nullable Object[] row = input.next();
+            if (row == null) {
+                if (!(cursor instanceof InternalView renewable && renewable.renewIfRowsAreGone())) {
+                    return null;
+                }
+                input.close();
+                input.open();
+                continue;
+            }
+            List<ByteSlice> keys =
+                    node.targets().stream()
+                            .map(target -> TargetRows.keyAt(row, target.keySlot()))
+                            .toList();
+            @Nullable Object[] latest = returned.contains(keys) ? null : lockLatest(cursor, row);
             if (latest != null) {
+                noteReturned(keys);
                 return latest;
             }
         }
-        return null;
+    }
+
+    private void noteReturned(List<ByteSlice> keys) {
+        if (returnedKeys == null) {
+            returnedKeys = frame.run().workspace().spillable();
+        }
+        for (ByteSlice key : keys) {
+            returnedKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
+        }
+        returned.add(keys);
     }
 
     private @Nullable Object @Nullable [] lockLatest(
@@ -183,5 +218,10 @@ public final class LockRowsOperator implements Operator {
     @Override
     public void close() {
         input.close();
+        returned.clear();
+        if (returnedKeys != null) {
+            returnedKeys.close();
+            returnedKeys = null;
+        }
     }
 }

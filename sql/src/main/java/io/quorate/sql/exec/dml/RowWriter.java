@@ -266,7 +266,7 @@ final class RowWriter implements TableWriter {
         if (table.hasHiddenRowId()) {
             // The key has the start timestamp in it, so nobody else has written it.
             transaction.overwrite(key, value, transaction.start());
-        } else if (absent.contains(table.primary())) {
+        } else if (isKnownAbsent(table.primary(), key, absent)) {
             transaction.put(key, value);
         } else {
             transaction.insert(key, value, duplicate(table.primary(), row));
@@ -276,7 +276,7 @@ final class RowWriter implements TableWriter {
                     takesEntries(index) ? rows.entries(index, row, key) : List.of();
             for (int i = 0; i < entries.size(); i++) {
                 IndexEntry entry = entries.get(i);
-                if (absent.contains(index) && !index.isExclusion()) {
+                if (isKnownAbsent(index, entry.key(), absent) && !index.isExclusion()) {
                     transaction.put(entry.key(), entry.value());
                 } else {
                     writeEntry(index, entry, key, row);
@@ -285,6 +285,12 @@ final class RowWriter implements TableWriter {
         }
         pending.inserted(changed, key, row);
         captureInsert(key, row);
+    }
+
+    /// A function of the statement may have taken the key since it was found absent.
+    private boolean isKnownAbsent(
+            IndexDescriptor index, ByteSlice key, List<IndexDescriptor> absent) {
+        return absent.contains(index) && !NestingTransaction.isWrittenByNested(transaction, key);
     }
 
     void captureInsert(ByteSlice key, @Nullable Object[] row) {
@@ -419,7 +425,7 @@ final class RowWriter implements TableWriter {
                 if (oldEntry == null || isReplaced(index, oldEntry, newEntry)) {
                     writeEntry(index, newEntry, newKey, newRow);
                 } else if (!oldEntry.value().equals(newEntry.value())) {
-                    transaction.put(newEntry.key(), newEntry.value());
+                    transaction.writeWithRow(newEntry.key(), newEntry.value(), newKey);
                 }
             }
         }
@@ -497,14 +503,11 @@ final class RowWriter implements TableWriter {
     private void removeEntry(IndexDescriptor index, IndexEntry entry, ByteSlice rowKey) {
         Cancellation.step();
         boolean isDeferrable = index.isDistinct() && !index.unique();
-        if (entry.mustBeUnique() || index.isExclusion() || isDeferrable) {
+        transaction.writeWithRow(entry.key(), null, rowKey);
+        if ((entry.mustBeUnique() || index.isExclusion() || isDeferrable)
+                && !transaction.isOptimistic()) {
             // An insert of a conflicting value must wait to learn whether the entry goes.
-            transaction.delete(entry.key());
-            if (!transaction.isOptimistic()) {
-                transaction.changesKeyOf(entry.key());
-            }
-        } else {
-            transaction.writeWithRow(entry.key(), null, rowKey);
+            transaction.changesKeyOf(entry.key());
         }
     }
 

@@ -3,8 +3,6 @@ package io.quorate.sql.exec.dml;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.exec.runtime.Evaluator;
@@ -18,7 +16,6 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
@@ -129,14 +126,7 @@ final class TargetRows implements AutoCloseable {
 
     private static TargetRows lockFirst(
             PlanNode.IndexScan scan, ByteSlice key, int keySlot, RowLock mode, Frame frame) {
-        Transaction transaction = frame.context().transaction();
-        Timestamp snapshot = frame.run().hasSeveralScans() ? transaction.readTimestamp() : null;
-        ByteSlice value = transaction.lockNewest(key, mode);
-        if (snapshot != null && !snapshot.equals(transaction.readTimestamp())) {
-            // The other scans were admitted at the old snapshot. The next run has the lock.
-            throw new QuorateException(
-                    ErrorCode.NEWER_ROW, "could not serialize access due to concurrent update");
-        }
+        ByteSlice value = frame.context().transaction().lockNewest(key, mode);
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
         if (value != null) {
             targets.rows.add(

@@ -23,7 +23,7 @@ public final class Run {
     private final ConstraintChecks checks;
     private final @Nullable SeveralChanges several;
     private Transaction.@Nullable View view;
-    private boolean hasSeveralScans;
+
     private boolean mayStopEarly;
     private Map<Long, Long> memberRows = Map.of();
     private @Nullable PlanNode root;
@@ -113,15 +113,6 @@ public final class Run {
     /// By oid.
     public Map<Long, Long> memberRows() {
         return memberRows;
-    }
-
-    public void noteSeveralScans() {
-        hasSeveralScans = true;
-    }
-
-    /// Whether the statement reads tables in more than one place, all of which need the same snapshot.
-    public boolean hasSeveralScans() {
-        return hasSeveralScans;
     }
 
     public void noteRoot(PlanNode plan) {

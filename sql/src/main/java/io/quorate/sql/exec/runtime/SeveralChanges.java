@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -132,6 +133,11 @@ final class SeveralChanges implements InternalTransaction {
     }
 
     // The rest is forwarded.
+
+    @Override
+    public void setPlanCheck(BooleanSupplier isValid) {
+        ((InternalTransaction) transaction).setPlanCheck(isValid);
+    }
 
     @Override
     public Runnable suspendStatement(Nesting nesting) {

@@ -42,8 +42,6 @@ public final class TreeExpansion {
     /// By the oid of the root.
     private final Map<Long, List<TableDescriptor>> readThrough = new HashMap<>();
 
-    private int furtherScans;
-
     public TreeExpansion(KnownValues known) {
         this.known = known;
     }
@@ -158,7 +156,6 @@ public final class TreeExpansion {
         return new TableAccess(
                 List.copyOf(all.values()),
                 List.copyOf(locked.values()),
-                named.scans() + furtherScans,
                 named.readsSystemViews(),
                 named.readsTrees(),
                 named.hasConditionalUpsert());
@@ -254,7 +251,6 @@ public final class TreeExpansion {
         }
         membersRead.computeIfAbsent(tree, _ -> new BitSet()).or(chosen);
         int count = chosen.cardinality();
-        furtherScans += Math.max(0, count - 1);
         List<Rel> branches = new ArrayList<>();
         for (int number : chosen.stream().toArray()) {
             Cancellation.step();

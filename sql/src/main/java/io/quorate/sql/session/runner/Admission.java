@@ -7,6 +7,7 @@ import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.transaction.SchemaGuard;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 
 /// Brings a statement to the point where it may run: planned, with its table locks, in a transaction, and with a plan that
 /// is valid at its snapshot. Each step may show that the schema has changed; then all begins again.
@@ -53,6 +54,10 @@ final class Admission {
             CompiledPlan plan = statement.planFor(schema);
             Transaction transaction = source.open(schema, plan);
             if (guard.admit(schema, plan.physical(), transaction, isFirstTry)) {
+                if (transaction instanceof InternalTransaction checked) {
+                    checked.setPlanCheck(
+                            () -> guard.admit(schema, plan.physical(), transaction, false));
+                }
                 return new Admitted(schema, plan, transaction);
             }
             source.refused();
