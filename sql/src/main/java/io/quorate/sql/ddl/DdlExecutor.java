@@ -342,9 +342,16 @@ public final class DdlExecutor {
         if (statement.only() && original instanceof TableDescriptor table) {
             statement.actions().forEach(action -> OnlyClause.check(action, table, session));
         }
-        for (List<AlterAction> step : TableChanges.steps(statement.actions())) {
+        AlterPasses passes =
+                new AlterPasses(
+                        statement,
+                        column ->
+                                Relations.find(statement.name(), session)
+                                                instanceof TableDescriptor table
+                                        && table.column(column) != null);
+        for (AlterPasses.Step step = passes.next(); step != null; step = passes.next()) {
             boolean found =
-                    switch (step.getFirst()) {
+                    switch (step.actions().getFirst()) {
                         case AlterAction.RenameTo rename ->
                                 Renames.rename(statement.kind(), statement.name(), rename, session);
                         case AlterAction.AttachPartition attach when original != null -> {
@@ -450,34 +457,35 @@ public final class DdlExecutor {
     /// @param before the schema before the statement
     private boolean alterTable(
             TableStatement.AlterTable statement,
-            List<AlterAction> step,
+            AlterPasses.Step step,
             Schema before,
             DdlSession session) {
+        AlterAction first = step.actions().getFirst();
         if (statement.kind() != ObjectKind.TABLE
                 && statement.kind() != ObjectKind.MATERIALIZED_VIEW) {
             throw DdlErrors.unsupported(
-                    "this form of ALTER " + statement.kind().sql(), step.getFirst().position());
+                    "this form of ALTER " + statement.kind().sql(), first.position());
         }
         TableDescriptor table = Relations.findTable(statement.name(), session);
         if (table != null && table.query() != null) {
-            refuseOfMaterialized(step.getFirst(), table);
+            refuseOfMaterialized(first, table);
         }
         if (table == null) {
             return false;
         }
         // Pending checks know columns and constraints by number.
-        if (!(step.getFirst() instanceof AlterAction.RenameColumn
-                || step.getFirst() instanceof AlterAction.RenameConstraint)) {
+        if (!(first instanceof AlterAction.RenameColumn
+                || first instanceof AlterAction.RenameConstraint)) {
             session.refusePending(table, "ALTER TABLE");
         }
-        switch (step.getFirst()) {
+        switch (first) {
             case AlterAction.Inherit inherit ->
                     new Parentage(indexes, session).inherit(table, inherit);
             case AlterAction.NoInherit action ->
                     new Parentage(indexes, session).disinherit(table, action);
             default ->
-                    new TreeAlterations(tables, indexes, before, statement.only(), session)
-                            .apply(step, table);
+                    new TreeAlterations(tables, indexes, before, step.only(), session)
+                            .apply(step.actions(), table);
         }
         return true;
     }

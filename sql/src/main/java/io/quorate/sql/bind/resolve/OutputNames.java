@@ -27,6 +27,14 @@ public final class OutputNames {
         return figured == null ? NONE : figured.name();
     }
 
+    /// The name of an index's column.
+    public static String ofIndexed(Expression expression) {
+        Figured figured = figure(expression);
+        return figured == null || expression instanceof Expression.BooleanLiteral
+                ? "expr"
+                : figured.name();
+    }
+
     private static @Nullable Figured figure(Expression expression) {
         return switch (expression) {
             case Expression.ColumnReference column -> strong(column.last());

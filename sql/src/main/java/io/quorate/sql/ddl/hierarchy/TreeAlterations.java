@@ -153,11 +153,6 @@ public final class TreeAlterations {
                     "00000",
                     "merging definition of column \"%s\" for child \"%s\""
                             .formatted(column.name(), child.name()));
-            if (column.notNull()) {
-                alterAll(
-                        List.of(new AlterAction.SetNotNull(new Name(column.name(), 0), 0)),
-                        Hierarchy.tree(child, changes.known()));
-            }
             return;
         }
         TableChanges.inheritColumn(column, child, session);
@@ -201,13 +196,14 @@ public final class TreeAlterations {
         for (TableDescriptor found : childrenOf(table)) {
             TableDescriptor child = current(found);
             ColumnDescriptor column = child.column(name);
-            if (column == null || Hierarchy.parentsWithColumn(name, child, changes.known()) > 0) {
+            if (column == null) {
                 continue;
             }
             if (only) {
                 changes.put(
                         child.withInheritance(child.inheritance().withColumn(column.id(), false)));
-            } else if (child.inheritance().inheritedColumns().contains(column.id())) {
+            } else if (child.inheritance().inheritedColumns().contains(column.id())
+                    && Hierarchy.parentsWithColumn(name, child, changes.known()) == 0) {
                 dropColumn(name, cascade, child);
             }
         }
@@ -410,13 +406,13 @@ public final class TreeAlterations {
         for (TableDescriptor found : childrenOf(table)) {
             TableDescriptor child = current(found);
             CheckDescriptor check = InheritedParts.checkNamed(drop.name().text(), child);
-            if (check == null
-                    || Hierarchy.parentsWithCheck(check.name(), child, changes.known()) > 0) {
+            if (check == null) {
                 continue;
             }
             if (only) {
                 parts.link(child, check.oid(), 0);
-            } else if (child.inheritance().originOf(check.oid()) != 0) {
+            } else if (child.inheritance().originOf(check.oid()) != 0
+                    && Hierarchy.parentsWithCheck(check.name(), child, changes.known()) == 0) {
                 dropCheck(drop, child);
             }
         }

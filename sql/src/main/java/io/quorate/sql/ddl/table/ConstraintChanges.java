@@ -66,7 +66,7 @@ public final class ConstraintChanges {
     }
 
     /// Existing rows must refer to something, unless the constraint is NOT VALID.
-    static void addReference(
+    private static void addReference(
             Constraint.ForeignKey written,
             TableBuilder builder,
             TableDescriptor found,
@@ -109,11 +109,9 @@ public final class ConstraintChanges {
     }
 
     /// @param validates whether existing rows must fulfil the new checks
-    void addChecks(
+    private static void addChecks(
             TableBuilder builder, boolean validates, TableDescriptor found, DdlSession session) {
-        if (!builder.hasChecks()) {
-            return;
-        }
+
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(found));
         TableDescriptor table = TableChanges.current(changes, found);

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.bind.resolve.OutputNames;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.DefaultNames;
@@ -404,16 +405,11 @@ public final class IndexChanges {
         return changes.known().isTaken(table.schema(), name);
     }
 
-    /// What the columns of the index are called: expressions by their function, or `expr`.
+    /// What the columns of the index are called: expressions as in a select list, or `expr`.
     static List<String> columnNames(CreateIndex statement) {
         return IndexDescriptor.columnNames(
                 Stream.concat(statement.elements().stream(), statement.include().stream())
-                        .map(element ->
-                                switch (element.expression()) {
-                                    case Expression.ColumnReference column -> column.last();
-                                    case Expression.FunctionCall call -> call.name().last();
-                                    default -> "expr";
-                                })
+                        .map(element -> OutputNames.ofIndexed(element.expression()))
                         .toList());
     }
 

@@ -611,10 +611,6 @@ public final class TableBuilder {
         return copy;
     }
 
-    boolean hasChecks() {
-        return !checks.isEmpty();
-    }
-
     /// The index behind a key constraint over these columns.
     IndexDescriptor index(Key key, int keyId, List<ColumnDescriptor> of) {
         List<Integer> ids = new ArrayList<>();

@@ -19,14 +19,12 @@ import io.quorate.sql.ddl.publication.ReplicaIdentities;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
-import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
@@ -34,7 +32,6 @@ import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,47 +52,7 @@ public final class TableChanges {
         this.regions = regions;
     }
 
-    /// The actions of one statement in the order in which they are carried out, PostgreSQL's: what goes,
-    /// new types and new columns (each all in one step), new constraints, and the rest.
-    public static List<List<AlterAction>> steps(List<AlterAction> actions) {
-        List<List<AlterAction>> steps = new ArrayList<>();
-        List<AlterAction> ordered = new ArrayList<>(actions);
-        ordered.sort(Comparator.comparingInt(TableChanges::pass));
-        for (AlterAction action : ordered) {
-            boolean joins =
-                    (action instanceof AlterAction.AlterType
-                                    || action instanceof AlterAction.AddColumn)
-                            && !steps.isEmpty()
-                            && pass(steps.getLast().getFirst()) == pass(action);
-            if (joins) {
-                steps.getLast().add(action);
-            } else {
-                steps.add(new ArrayList<>(List.of(action)));
-            }
-        }
-        return steps;
-    }
-
-    private static int pass(AlterAction action) {
-        return switch (action) {
-            case AlterAction.DropColumn _,
-                    AlterAction.DropConstraint _,
-                    AlterAction.DropDefault _,
-                    AlterAction.DropNotNull _,
-                    AlterAction.DropExpression _,
-                    AlterAction.DropIdentity _ ->
-                    0;
-            case AlterAction.AlterType _ -> 1;
-            case AlterAction.AddColumn _ -> 2;
-            case AlterAction.SetNotNull _, AlterAction.SetIdentity _ -> 3;
-            case AlterAction.AddConstraint add ->
-                    add.constraint() instanceof Constraint.Key ? 4 : 5;
-            case AlterAction.SetDefault _, AlterAction.AddIdentity _ -> 5;
-            default -> 6;
-        };
-    }
-
-    /// Carries out one of the [#steps].
+    /// Carries out one step of a statement.
     ///
     /// @param original the table before the statement
     public void apply(
@@ -105,11 +62,7 @@ public final class TableChanges {
             DdlSession session) {
         AlterAction action = step.getFirst();
         switch (action) {
-            case AlterAction.AddColumn _ ->
-                    addColumns(
-                            step.stream().map(AlterAction.AddColumn.class::cast).toList(),
-                            table,
-                            session);
+            case AlterAction.AddColumn add -> addColumn(add, table, session);
             case AlterAction.DropColumn drop -> dropColumn(drop, table, session);
             case AlterAction.AddConstraint add ->
                     constraints.add(
@@ -221,44 +174,21 @@ public final class TableChanges {
         }
     }
 
-    /// Checks and foreign keys follow all the columns, since they may name a later one.
-    private void addColumns(
-            List<AlterAction.AddColumn> adds, TableDescriptor found, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        List<NewColumn> added = new ArrayList<>();
-        for (AlterAction.AddColumn add : adds) {
-            TableBuilder builder =
-                    addColumn(add, added.isEmpty() ? found : current(changes, found), session);
-            if (builder != null) {
-                added.add(new NewColumn(add, builder));
-            }
-        }
-        for (NewColumn column : added) {
-            constraints.addChecks(column.builder(), true, current(changes, found), session);
-            addReferences(column.action(), column.builder(), current(changes, found), session);
-        }
-    }
-
-    private record NewColumn(AlterAction.AddColumn action, TableBuilder builder) {}
-
-    /// Adds a column with its keys. Returns what holds its other constraints; null if IF NOT EXISTS found it.
-    private @Nullable TableBuilder addColumn(
-            AlterAction.AddColumn add, TableDescriptor found, DdlSession session) {
+    /// Adds a column with its keys. Its checks and foreign keys are steps of their own.
+    private void addColumn(AlterAction.AddColumn add, TableDescriptor found, DdlSession session) {
         String name = add.column().name().text();
         if (found.column(name) != null) {
             String message =
                     "column \"" + name + "\" of relation \"" + found.name() + "\" already exists";
             if (add.ifNotExists()) {
                 session.notice("42701", message + ", skipping");
-                return null;
+                return;
             }
             throw new QuorateException(ErrorCode.DUPLICATE_COLUMN, message)
                     .withPosition(add.column().position());
         }
         SchemaTransaction changes = session.changes();
-        List<TableDescriptor> concerned = Relations.referencedTables(add, session);
-        concerned.add(found);
-        changes.takeOver(concerned);
+        changes.takeOver(List.of(found));
         TableDescriptor table = current(changes, found);
 
         TableBuilder builder = builder(changes, table, session);
@@ -278,7 +208,6 @@ public final class TableChanges {
                     table, key.primary() ? "PRIMARY KEY" : "UNIQUE", key.columns());
             constraints.addKey(builder, key, current(changes, found), session);
         }
-        return builder;
     }
 
     /// Gives the rows that are there their value of a new column: noted once where it is the same for all,
@@ -304,18 +233,6 @@ public final class TableChanges {
         List<ColumnDescriptor> columns = new ArrayList<>(after.columns());
         columns.set(position, column.withMissing(encoded(column, value)));
         session.changes().put(after.withColumns(columns, after.nextColumnId()));
-    }
-
-    private static void addReferences(
-            AlterAction.AddColumn add,
-            TableBuilder builder,
-            TableDescriptor table,
-            DdlSession session) {
-        for (Constraint constraint : add.column().constraints()) {
-            if (constraint instanceof Constraint.ForeignKey key) {
-                ConstraintChanges.addReference(key, builder, table, session);
-            }
-        }
     }
 
     private static @Nullable ByteSlice encoded(ColumnDescriptor column, @Nullable Object value) {
@@ -367,9 +284,11 @@ public final class TableChanges {
         changes.takeOver(changed);
         dependents.drop(changes);
         ColumnDescriptor column = IndexChanges.columnOf(current(changes, found), name);
-        if (current(changes, found).primary().isAbout(column.id())) {
+        Set<Integer> gone = withGenerated(column, current(changes, found));
+        if (gone.stream().anyMatch(current(changes, found).primary()::isAbout)) {
             IndexChanges.dropPrimaryKey(current(changes, found), session);
         }
+
         TableDescriptor table = current(changes, found);
         List<CheckDescriptor> checks = new ArrayList<>();
         for (CheckDescriptor check : table.checks()) {
@@ -383,20 +302,13 @@ public final class TableChanges {
             }
         }
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
-        keys.removeIf(key -> key.columnIds().contains(column.id()));
+        keys.removeIf(key -> key.columnIds().stream().anyMatch(gone::contains));
         List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-        Set<Integer> gone = new TreeSet<>(Set.of(column.id()));
-        for (ColumnDescriptor each : generatedFrom(name, table)) {
-            gone.add(each.id());
-            if (!each.isHidden()) {
-                generatedFrom(each.name(), table).forEach(hidden -> gone.add(hidden.id()));
-            }
-        }
         columns.removeIf(each -> gone.contains(each.id()));
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.removeIf(index -> gone.stream().anyMatch(index::isAbout));
         for (SequenceDescriptor sequence : changes.known().sequencesOf(table.oid())) {
-            if (sequence.ownerColumn() == column.id()) {
+            if (gone.contains(sequence.ownerColumn())) {
                 changes.remove(sequence);
             }
         }
@@ -406,6 +318,16 @@ public final class TableChanges {
                         .withChecks(checks)
                         .withForeignKeys(keys)
                         .withoutUnusedColumns());
+    }
+
+    /// The ids of a column and of all that are computed from it, directly or not.
+    private static Set<Integer> withGenerated(ColumnDescriptor column, TableDescriptor table) {
+        Set<Integer> ids = new TreeSet<>(Set.of(column.id()));
+        if (!column.isHidden()) {
+            generatedFrom(column.name(), table)
+                    .forEach(each -> ids.addAll(withGenerated(each, table)));
+        }
+        return ids;
     }
 
     /// The columns that are computed from another, hidden ones included.
@@ -423,17 +345,28 @@ public final class TableChanges {
     /// What else a column of that name takes with it: foreign keys that refer to it, and views.
     private static Dependents dependentsOf(
             TableDescriptor table, String name, Schema schema, DdlSession session) {
-        int columnId = IndexChanges.columnOf(table, name).id();
-        String on = "column " + name + " of table " + session.shown(table);
         Dependents dependents = new Dependents(session);
+        addDependents(IndexChanges.columnOf(table, name), table, schema, dependents, session);
+        return dependents;
+    }
+
+    private static void addDependents(
+            ColumnDescriptor dropped,
+            TableDescriptor table,
+            Schema schema,
+            Dependents dependents,
+            DdlSession session) {
+        String name = dropped.name();
+        int columnId = dropped.id();
+        String on = "column " + name + " of table " + session.shown(table);
         dependents.going(table, name);
         for (ColumnDescriptor column : generatedFrom(name, table)) {
             if (!column.isHidden()) {
-                String generated = "column " + column.name() + " of table " + session.shown(table);
-                dependents.add(generated, on);
-                dependents.addUsers(table.oid(), column.id(), generated);
+                dependents.add("column " + column.name() + " of table " + session.shown(table), on);
+                addDependents(column, table, schema, dependents, session);
             }
         }
+
         for (Schema.Reference reference : schema.referencesTo(table)) {
             IndexDescriptor index = table.index(reference.key().referencedIndex());
             if (reference.key().referencedColumnIds().contains(columnId)) {
@@ -445,7 +378,6 @@ public final class TableChanges {
         dependents.addUsers(table.oid(), columnId, on);
         dependents.addUsersOfSequences(table, columnId);
         ExclusionChanges.addUsersOfColumn(table, name, dependents, session);
-        return dependents;
     }
 
     private TableBuilder builder(

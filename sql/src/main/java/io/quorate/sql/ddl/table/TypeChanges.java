@@ -85,9 +85,8 @@ final class TypeChanges {
             }
             ColumnDescriptor changed = retyped(old, action, before, session);
             columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
-            if (action.using() != null) {
-                using.put(changed.id(), action.using());
-            }
+            // Of two changes of a column, the last gives its values.
+            using.compute(changed.id(), (_, _) -> action.using());
         }
         TableDescriptor after =
                 IndexCollations.retyped(
