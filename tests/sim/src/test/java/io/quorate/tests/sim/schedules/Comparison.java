@@ -1,0 +1,124 @@
+package io.quorate.tests.sim.schedules;
+
+import io.quorate.tests.sim.locks.SimulatedDatabase;
+import io.quorate.tests.sim.schedules.History.Event;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One schema on a simulated cluster and on PostgreSQL, where schedules are judged and shrunk.
+final class Comparison implements AutoCloseable {
+    private final Runner postgres;
+    private final long clusterSeed;
+    private Schema schema;
+    private @Nullable SimulatedDatabase cluster;
+    private @Nullable Runner quorate;
+
+    /// @param reason why the schedule passes or fails
+    /// @param script of a failure: what each database did
+    record Verdict(boolean passes, String reason, boolean waited, String script) {}
+
+    Comparison(Runner postgres, Schema schema, long clusterSeed) {
+        this.postgres = postgres;
+        this.schema = schema;
+        this.clusterSeed = clusterSeed;
+    }
+
+    Verdict judge(Schedule schedule) {
+        History ours;
+        String check;
+        try {
+            Runner runner = open();
+            ours = runner.run(schedule);
+            check = runner.checkTables();
+        } catch (AssertionError broken) {
+            close();
+            return new Verdict(
+                    false,
+                    String.valueOf(broken.getMessage()),
+                    false,
+                    schema.script() + "# " + schedule);
+        }
+        Oracle oracle = new Oracle(postgres);
+        String fault;
+        if (check.startsWith("ERROR")) {
+            fault = "ADMIN CHECK TABLE gives " + check;
+            // A corrupt index would outlast the reset of the rows.
+            close();
+        } else if (ours.has(
+                event ->
+                        event.failedWith("XX")
+                                || event.failedWith("42601")
+                                || event.failedWith("0A"))) {
+            fault = "an internal error, or a statement that is not supported";
+        } else {
+            Optional<String> reason = oracle.explain(schedule, ours);
+            if (reason.isPresent()) {
+                return new Verdict(true, reason.get(), ours.has(Event::waited), "");
+            }
+            fault = "no run on PostgreSQL has this outcome";
+        }
+        return new Verdict(
+                false,
+                fault,
+                ours.has(Event::waited),
+                schema.script()
+                        + "\n== on Quorate\n"
+                        + ours.script()
+                        + "\n== on PostgreSQL\n"
+                        + oracle.run(schedule).script());
+    }
+
+    /// Removes steps and settings for as long as the schedule fails for the same reason.
+    ///
+    /// @param withSchema also removes definitions, each of which costs a new cluster
+    Verdict shrink(Schedule schedule, Verdict failure, boolean withSchema) {
+        for (Schedule simpler : schedule.simplifications()) {
+            Verdict verdict = judge(simpler);
+            if (verdict.reason().equals(failure.reason())) {
+                return shrink(simpler, verdict, withSchema);
+            }
+        }
+        return withSchema ? shrinkSchema(schedule, failure) : failure;
+    }
+
+    private Verdict shrinkSchema(Schedule schedule, Verdict failure) {
+        Verdict smallest = failure;
+        for (String statement :
+                Stream.concat(schema.definitions().stream(), schema.placement().stream())
+                        .toList()
+                        .reversed()) {
+            Schema before = schema;
+            schema = schema.without(statement);
+            close();
+            Verdict verdict = judge(schedule);
+            if (verdict.reason().equals(failure.reason())) {
+                smallest = verdict;
+            } else {
+                schema = before;
+            }
+        }
+        close();
+        return smallest;
+    }
+
+    private Runner open() {
+        if (quorate == null) {
+            postgres.install(schema);
+            cluster = new SimulatedDatabase(clusterSeed);
+            quorate = new Runner(cluster);
+            quorate.install(schema);
+        }
+        return quorate;
+    }
+
+    /// Stops the cluster. Another schedule starts a new one.
+    @Override
+    public void close() {
+        if (cluster != null) {
+            cluster.close();
+        }
+        cluster = null;
+        quorate = null;
+    }
+}

@@ -1,0 +1,125 @@
+package io.quorate.tests.sim.schedules;
+
+import io.quorate.tests.sim.schedules.History.Event;
+import io.quorate.tests.sim.schedules.Schedule.Kind;
+import io.quorate.tests.sim.schedules.Schedule.Settings;
+import io.quorate.tests.sim.schedules.Schedule.Step;
+
+/// The stated differences from PostgreSQL. None accepts a history: each replaces the statements that it covers, and
+/// PostgreSQL must still reproduce all other answers and the final rows. They apply cumulatively, in this order.
+enum Difference {
+    /// Above READ COMMITTED and in optimistic mode, a writer may get 40001 beside another writer, and any transaction beside DDL.
+    SERIALIZATION_FAILURE {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            event.failedWith("40001")
+                                    && !history.settings(event).equals(Settings.DEFAULT)
+                                    && (meetsDdl(history, event)
+                                            || (history.transactionOf(event).stream()
+                                                            .anyMatch(Difference::writes)
+                                                    && history.concurrentWith(event)
+                                                            .anyMatch(Difference::writes))),
+                    Difference::forcedFailure);
+        }
+    },
+
+    /// Where PostgreSQL deadlocks too, the victim may be another transaction. PostgreSQL may also avoid
+    /// the deadlock by failing one of its statements, because it checks a new row before it waits for the old one.
+    DEADLOCK_VICTIM {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            event.failedWith("40P01")
+                                    && oracle.saw(theirs ->
+                                            theirs.failedWith("40P01")
+                                                    || (theirs.failedWith("23514")
+                                                            && history.has(ours ->
+                                                                    ours.step()
+                                                                                    .equals(
+                                                                                            theirs
+                                                                                                    .step())
+                                                                            && ours.start()
+                                                                                    <= event.end()
+                                                                            && ours.end()
+                                                                                    >= event
+                                                                                            .end()))),
+                    Difference::forcedFailure);
+        }
+    },
+
+    /// An optimistic transaction takes its locks and checks its keys at COMMIT, so work that is rolled back blocks nobody.
+    OPTIMISTIC_ROLLBACK {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.without(event ->
+                            history.settings(event).isOptimistic() && !history.commits(event))
+                    .replace(
+                            event ->
+                                    (writes(event) || event.failed())
+                                            && history.isUndone(event)
+                                            && !event.failedWith("40")
+                                            && (history.settings(event).isOptimistic()
+                                                    || history.concurrentWith(event)
+                                                            .anyMatch(other ->
+                                                                    history.settings(other)
+                                                                            .isOptimistic())),
+                            Difference::skipped);
+        }
+    },
+
+    /// A query and a schema change do not wait for each other.
+    QUERY_BESIDE_DDL {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            event.step().kind() == Kind.QUERY
+                                    && !event.failed()
+                                    && meetsDdl(history, event),
+                    Difference::skipped);
+        }
+    },
+
+    /// Adding a partition and writing to the others do not wait for each other. PostgreSQL adds it before the schedule.
+    NEW_PARTITION {
+        @Override
+        History remove(History history, Oracle oracle) {
+            History moved = history;
+            for (Event event : history.events()) {
+                Step step = event.step();
+                if (step.sql().contains(" PARTITION OF ") && !event.failed()) {
+                    moved = moved.replace(event::equals, Difference::skipped).startingWith(step);
+                }
+            }
+            return moved;
+        }
+    };
+
+    /// The history without this difference; an equal one if it does not apply.
+    abstract History remove(History history, Oracle oracle);
+
+    private static boolean writes(Event event) {
+        return event.step().kind() == Kind.WRITE || event.step().kind() == Kind.DDL;
+    }
+
+    private static boolean meetsDdl(History history, Event event) {
+        return history.concurrentWith(event).anyMatch(other -> other.step().kind() == Kind.DDL);
+    }
+
+    private static Event forcedFailure(Event event) {
+        return event.step().kind() == Kind.BOUNDARY
+                ? event.replacedBy("ROLLBACK", "")
+                : event.replacedBy("SELECT 1 / 0", "ERROR 22012");
+    }
+
+    /// Keeps only the statement's effect on the snapshot and status of its transaction.
+    private static Event skipped(Event event) {
+        if (event.failedWith("25P02")) {
+            return event;
+        }
+        return event.failed() ? forcedFailure(event) : event.replacedBy("SELECT 1", "1");
+    }
+}

@@ -1,0 +1,404 @@
+package io.quorate.tests.sim.schedules;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// The SQL features of generated schedules. Each schema has a random subset, so that the chosen ones meet often.
+///
+/// A statement's result must not depend on the order in which it visits rows, nor show the values of a sequence.
+/// `"; "` separates statements, so routine bodies have no space after a semicolon.
+final class Features {
+    private static final String COLUMNS = "(id int PRIMARY KEY, r int, u int, n int)";
+
+    /// @param share of the schemas that have the feature
+    private record Feature(double share, Consumer<Grammar> add) {}
+
+    private static final List<Feature> ALL =
+            List.of(
+                    new Feature(1, Features::tables),
+                    new Feature(1, Features::plainStatements),
+                    new Feature(0.5, Features::upserts),
+                    new Feature(0.25, Features::merges),
+                    new Feature(0.25, Features::joins),
+                    new Feature(0.25, Features::copy),
+                    new Feature(0.2, Features::cursors),
+                    new Feature(0.2, Features::explicitLocks),
+                    new Feature(0.5, Features::indexes),
+                    new Feature(0.6, Features::foreignKeys),
+                    new Feature(0.35, Features::views),
+                    new Feature(0.4, Features::functions),
+                    new Feature(0.4, Features::trigger),
+                    new Feature(0.2, Features::trigger),
+                    new Feature(0.2, Features::sequences),
+                    new Feature(0.35, Features::tableChanges),
+                    new Feature(0.15, Features::tableCopies),
+                    new Feature(0.5, Features::splits));
+
+    private Features() {}
+
+    static Grammar draw(long seed) {
+        Grammar grammar = new Grammar(seed);
+        for (Feature feature : ALL) {
+            if (grammar.chance(feature.share())) {
+                feature.add().accept(grammar);
+            }
+        }
+        return grammar;
+    }
+
+    /// Rows 1 and 2 exist, and keys 3 and 4 are free.
+    private static void tables(Grammar g) {
+        for (String table : List.of("p", "t")) {
+            if (g.chance(0.3)) {
+                partitions(g, table);
+            } else {
+                g.define("CREATE TABLE " + table + " " + COLUMNS);
+            }
+            g.tables.add(table);
+            g.schema.tables().add(table);
+            g.schema
+                    .inserts()
+                    .add(
+                            "INSERT INTO %s VALUES (1, %s, 1, 100), (2, 2, 2, 200)"
+                                    .formatted(table, g.oneOf("1", "2", "NULL")));
+            g.rule("table", table);
+            g.rule("relation", table);
+        }
+        g.define("CREATE TABLE log (id int, r int, u int, n int)");
+        g.schema.tables().add("log");
+        g.rule("old", "1", "2");
+        g.rule("new", "3", "4");
+        g.rule("key", "{old}", "{old}", "{old}", "{new}");
+        g.rule("free", "{new}", "{new}", "{new}", "{old}");
+        g.rule("amount", "1", "3", "10", "30");
+    }
+
+    private static void partitions(Grammar g, String table) {
+        g.partitioned.add(table);
+        g.define("CREATE TABLE %s %s PARTITION BY LIST (id)".formatted(table, COLUMNS));
+        g.define("CREATE TABLE %1$s1 PARTITION OF %1$s FOR VALUES IN (1, 3)".formatted(table));
+        String bound = g.oneOf("DEFAULT", "FOR VALUES IN (2)", "FOR VALUES IN (2)");
+        g.define("CREATE TABLE %1$s2 PARTITION OF %1$s %2$s".formatted(table, bound));
+        g.rule("relation", table + "1");
+        g.change(
+                "CREATE TABLE %1$s4 PARTITION OF %1$s FOR VALUES IN (4)".formatted(table),
+                "ALTER TABLE %1$s DETACH PARTITION %1$s4; DROP TABLE %1$s4".formatted(table),
+                Map.of("table", table, "relation", table, "new", "4"));
+        if (g.chance(0.3)) {
+            g.change(
+                    "ALTER TABLE %1$s DETACH PARTITION %1$s2".formatted(table),
+                    "DROP TABLE %1$s2; CREATE TABLE %1$s2 PARTITION OF %1$s %2$s"
+                            .formatted(table, bound));
+        }
+        g.rule("write", "INSERT INTO " + table + " VALUES {row}");
+    }
+
+    private static void plainStatements(Grammar g) {
+        g.rule("row", "({free}, {key}, {free}, {amount})", "({new}, {old}, NULL, {amount})");
+        // A condition on the key makes PostgreSQL visit rows in key order, as Quorate does.
+        g.rule(
+                "where",
+                "id = {key}",
+                "id = {key}",
+                "id = {key} AND {filter}",
+                "id IN ({key}, {key})",
+                "id > 0",
+                "id > 0 AND {filter}");
+        g.rule("filter", "n % 100 = 0", "n > 100", "r = {key}", "u = {key}");
+        g.rule("set", "n = n + {amount}", "n = n + {amount}", "n = n * 2", "n = {amount}");
+        g.rule("returning", "", " RETURNING id, n");
+        g.rule("block", "{write}");
+        g.rule(
+                "backfill",
+                "INSERT INTO {table} VALUES ({new}, {old}, NULL, {amount})",
+                "INSERT INTO {table} SELECT id + 2, r, NULL, n FROM {table} WHERE id IN (1, 2)",
+                "UPDATE {table} SET {set} WHERE id > 0");
+        g.rule("strength", "UPDATE", "UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE");
+        g.rule(
+                "query",
+                "SELECT id, r, u, n FROM {relation} WHERE id = {key}",
+                "SELECT id, n FROM {relation} WHERE {filter}",
+                "SELECT sum(n) FROM {relation}");
+        g.rule(
+                "write",
+                "INSERT INTO {relation} VALUES {row}",
+                "INSERT INTO {relation} VALUES {row}, {row}",
+                "UPDATE {relation} SET {set} WHERE {where}{returning}",
+                "UPDATE {relation} SET {set} WHERE {where}{returning}",
+                "UPDATE {relation} SET {set} WHERE {where}{returning}",
+                "UPDATE {relation} SET id = {free} WHERE id = {key}",
+                "DELETE FROM {relation} WHERE {where}{returning}",
+                "SELECT id, n FROM {relation} WHERE {where} FOR {strength}");
+    }
+
+    private static void upserts(Grammar g) {
+        g.rule(
+                "proposed",
+                "({key}, {old}, NULL, {amount})",
+                "{row}",
+                "(1, 1, 1, 1), (2, 2, 2, 2)",
+                "({old}, 1, NULL, 1), ({new}, 2, {free}, 2)");
+        g.rule(
+                "resolution",
+                "(id) DO NOTHING",
+                "(id) DO UPDATE SET n = x.n + excluded.n",
+                "(id) DO UPDATE SET n = x.n + excluded.n",
+                "(id) DO UPDATE SET n = excluded.n WHERE x.n % 100 = 0");
+        String upsert =
+                "INSERT INTO {relation} AS x VALUES {proposed} ON CONFLICT {resolution}{returning}";
+        g.rule("write", upsert, upsert, upsert);
+    }
+
+    private static void merges(Grammar g) {
+        g.rule(
+                "matched",
+                "THEN UPDATE SET {set}",
+                "THEN DELETE",
+                "AND n > 100 THEN DELETE WHEN MATCHED THEN UPDATE SET {set}");
+        g.rule("unmatched", "DO NOTHING", "INSERT VALUES (k, {old}, NULL, {amount})");
+        for (String source : List.of("({key})", "({old}), ({new})")) {
+            g.rule(
+                    "write",
+                    "MERGE INTO {table} USING (VALUES "
+                            + source
+                            + ") s (k) ON id = k WHEN MATCHED {matched} WHEN NOT MATCHED THEN {unmatched}");
+        }
+    }
+
+    private static void joins(Grammar g) {
+        g.rule("query", "SELECT p.n, t.n FROM p JOIN t ON t.r = p.id");
+        g.rule(
+                "write",
+                "UPDATE {relation} x SET n = x.n + y.n FROM {relation} y WHERE x.id = {key} AND y.id = x.r",
+                "UPDATE {relation} SET n = (SELECT sum(n) FROM {relation}) WHERE id = {key}",
+                "INSERT INTO {relation} SELECT {new}, r, NULL, n FROM {relation} WHERE id = {key}",
+                "WITH gone AS (DELETE FROM {relation} WHERE {where} RETURNING id, r, u, n) INSERT INTO log SELECT * FROM gone");
+    }
+
+    private static void copy(Grammar g) {
+        String copy = "COPY {table} (id, r, u, n) FROM STDIN < ";
+        g.rule("write", copy + "{free},{key},{free},{amount}", copy + "3,{old},3,1 4,{old},4,2");
+    }
+
+    private static void cursors(Grammar g) {
+        g.rule(
+                "block",
+                "DECLARE c CURSOR FOR SELECT id, n FROM {relation} ORDER BY id FOR {strength}; FETCH 1 FROM c; FETCH ALL FROM c; CLOSE c");
+        g.rule(
+                "write",
+                "DO 'DECLARE x record;BEGIN FOR x IN SELECT id, n FROM %1$s ORDER BY id FOR UPDATE LOOP UPDATE %1$s SET n = x.n + 1 WHERE id = x.id;END LOOP;END'"
+                        .formatted(g.anyTable()));
+    }
+
+    private static void explicitLocks(Grammar g) {
+        g.rule("mode", "SHARE", "SHARE ROW EXCLUSIVE", "EXCLUSIVE", "ACCESS EXCLUSIVE");
+        g.rule("block", "LOCK TABLE {relation} IN {mode} MODE");
+        g.rule(
+                "write",
+                "SELECT 1 FROM pg_advisory_xact_lock({old})",
+                "SELECT id, n FROM {relation} WHERE id = {key} FOR {strength} NOWAIT",
+                "SELECT id, n FROM {relation} ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED");
+    }
+
+    private static void indexes(Grammar g) {
+        String timing = g.oneOf("", "", "", " DEFERRABLE INITIALLY DEFERRED");
+        if (timing.isEmpty()) {
+            g.rule("resolution", "DO NOTHING");
+        }
+        for (String table : g.tables) {
+            if (g.partitioned.contains(table) || g.chance(0.4)) {
+                g.object(
+                        "CREATE INDEX %1$s_i ON %1$s %2$s"
+                                .formatted(
+                                        table,
+                                        g.oneOf(
+                                                "(n)",
+                                                "(u) INCLUDE (n)",
+                                                "(r) WHERE n > 100",
+                                                "((n + u))")),
+                        "DROP INDEX IF EXISTS " + table + "_i");
+                continue;
+            }
+
+            if (g.object(
+                            "ALTER TABLE %1$s ADD CONSTRAINT %1$s_u UNIQUE (u)%2$s"
+                                    .formatted(table, timing),
+                            "ALTER TABLE %1$s DROP CONSTRAINT IF EXISTS %1$s_u".formatted(table))
+                    && timing.isEmpty()) {
+                g.rule(
+                        "write",
+                        "INSERT INTO "
+                                + table
+                                + " AS x VALUES ({new}, {old}, {key}, 1) ON CONFLICT (u) DO UPDATE SET n = x.n + 1");
+            }
+        }
+        g.rule(
+                "write",
+                "UPDATE {relation} SET u = {free} WHERE id = {key}",
+                "UPDATE {relation} SET {set} WHERE u = {key}{returning}");
+    }
+
+    private static void foreignKeys(Grammar g) {
+        String action =
+                g.oneOf(
+                        "",
+                        " ON DELETE CASCADE",
+                        " ON DELETE CASCADE ON UPDATE CASCADE",
+                        " ON DELETE SET NULL ON UPDATE SET NULL",
+                        " ON DELETE RESTRICT",
+                        " DEFERRABLE INITIALLY DEFERRED");
+        g.object(
+                "ALTER TABLE t ADD CONSTRAINT t_r FOREIGN KEY (r) REFERENCES p" + action,
+                "ALTER TABLE t DROP CONSTRAINT IF EXISTS t_r");
+        g.rule(
+                "write",
+                "INSERT INTO t VALUES {row}",
+                "UPDATE t SET r = {key} WHERE id = {key}",
+                "DELETE FROM p WHERE id = {old}",
+                "DELETE FROM p WHERE {where}");
+    }
+
+    private static void views(Grammar g) {
+        String view = "CREATE OR REPLACE VIEW v AS SELECT id, r, u, n FROM ";
+        String first =
+                view
+                        + g.anyTable()
+                        + g.oneOf("", "", " WHERE n < 205", " WHERE n < 205 WITH CHECK OPTION");
+        g.define(first);
+        g.rule("relation", "v", "v");
+        g.change(view + "{table}", first, Map.of("relation", "v"));
+    }
+
+    private static void functions(Grammar g) {
+        String table = g.anyTable();
+        String first = function(g, table);
+        g.define(first);
+        if (g.chance(0.3)) {
+            g.change(function(g, table), first);
+        }
+        // CASE fixes the rows for which the function is called, whatever the plan.
+        g.rule(
+                "where",
+                "id = 1 AND CASE WHEN id = 1 THEN f(id) > 0 END",
+                "id = 2 AND CASE WHEN id = 2 THEN f({old}) > 0 END");
+        g.rule(
+                "write",
+                "SELECT f({key})",
+                "UPDATE {relation} SET n = n + f({old}) WHERE id = {key}{returning}",
+                "INSERT INTO {relation} VALUES ({new}, {old}, NULL, f({key}))");
+    }
+
+    private static String function(Grammar g, String table) {
+        return "CREATE OR REPLACE FUNCTION f(k int) RETURNS int LANGUAGE "
+                + g.oneOf(
+                                "sql STABLE AS 'SELECT n FROM @ WHERE id = k'",
+                                "plpgsql AS 'BEGIN RETURN (SELECT n FROM @ WHERE id = k);END'",
+                                "sql AS 'SELECT n FROM @ WHERE id = k FOR UPDATE'",
+                                "sql AS 'SELECT n FROM @ WHERE id = k FOR SHARE'",
+                                "sql AS 'UPDATE @ SET n = n + 1000 WHERE id = k RETURNING n'",
+                                "plpgsql AS 'DECLARE m int;BEGIN SELECT n INTO m FROM @ WHERE id = k FOR UPDATE;INSERT INTO log VALUES (k, 0, 0, m);RETURN m;END'",
+                                "plpgsql AS 'BEGIN INSERT INTO @ VALUES (k, NULL, NULL, 5);RETURN 1;EXCEPTION WHEN unique_violation THEN RETURN 2;END'")
+                        .replace("@", table);
+    }
+
+    private static void trigger(Grammar g) {
+        String name = "g" + g.schema.definitions().size();
+        String table = g.anyTable();
+        String first = triggerFunction(g, name, table);
+        g.define(first);
+        if (g.chance(0.3)) {
+            g.change(triggerFunction(g, name, table), first);
+        }
+        String events =
+                g.oneOf("INSERT", "UPDATE", "UPDATE OR DELETE", "INSERT OR UPDATE OR DELETE")
+                        + " ON "
+                        + table;
+        String form =
+                g.oneOf(
+                        "TRIGGER %s BEFORE %s FOR EACH ROW",
+                        "TRIGGER %s BEFORE %s FOR EACH ROW",
+                        "TRIGGER %s AFTER %s FOR EACH ROW",
+                        "TRIGGER %s BEFORE %s",
+                        "TRIGGER %s AFTER %s",
+                        "CONSTRAINT TRIGGER %s AFTER %s INITIALLY DEFERRED FOR EACH ROW");
+        g.object(
+                "CREATE " + form.formatted(name, events) + " EXECUTE FUNCTION " + name + "()",
+                "DROP TRIGGER IF EXISTS " + name + " ON " + table);
+    }
+
+    /// Only triggers of `t` write to `p`, so that none recurses.
+    private static String triggerFunction(Grammar g, String name, String table) {
+        String body =
+                table.equals("t") && g.chance(0.4)
+                        ? g.oneOf(
+                                "UPDATE p SET n = n + 1000 WHERE id = coalesce(NEW.r, OLD.r, 1)",
+                                "INSERT INTO p VALUES (coalesce(NEW.r, 3), NULL, NULL, 0) ON CONFLICT (id) "
+                                        + g.oneOf("DO NOTHING", "DO UPDATE SET n = p.n + 1000"))
+                        : g.oneOf(
+                                        "INSERT INTO log VALUES (OLD.id, NEW.id, OLD.n, NEW.n)",
+                                        "INSERT INTO log SELECT id, r, u, n FROM @ WHERE id = coalesce(NEW.id, OLD.id, 1)",
+                                        "PERFORM FROM @ WHERE id = coalesce(NEW.id, OLD.id, 1) FOR UPDATE",
+                                        "PERFORM FROM @ WHERE id = coalesce(NEW.r, OLD.r, 1) FOR "
+                                                + g.oneOf("UPDATE", "SHARE"),
+                                        "PERFORM pg_advisory_xact_lock(1)")
+                                .replace("@", g.anyTable());
+        return "CREATE OR REPLACE FUNCTION %s() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN %s;RETURN coalesce(NEW, OLD);END'"
+                .formatted(name, body);
+    }
+
+    /// A value that is drawn under a row's lock is above those of the earlier holders.
+    private static void sequences(Grammar g) {
+        String table = g.anyTable();
+        g.define("CREATE SEQUENCE s");
+        g.define("ALTER TABLE log ADD entry serial PRIMARY KEY");
+        g.define(
+                "ALTER TABLE "
+                        + table
+                        + " ADD version bigint DEFAULT 0, ADD previous bigint DEFAULT 0");
+        String stamp =
+                "UPDATE "
+                        + table
+                        + " SET {set}, previous = version, version = nextval('s') WHERE {where} RETURNING id, version > previous";
+        g.rule("write", stamp, stamp, stamp);
+    }
+
+    private static void tableChanges(Grammar g) {
+        String table = g.anyTable();
+        String alter = "ALTER TABLE " + table;
+        g.change(
+                alter + " ADD extra int DEFAULT " + g.oneOf("7", "random()"),
+                alter + " DROP IF EXISTS extra");
+        g.object(
+                alter + " ADD CONSTRAINT small CHECK (n < 205)",
+                alter + " DROP CONSTRAINT IF EXISTS small");
+        g.change("CREATE INDEX added ON {table} (n)", "DROP INDEX IF EXISTS added");
+        g.change("TRUNCATE {table} CASCADE", "");
+    }
+
+    private static void tableCopies(Grammar g) {
+        String table = g.anyTable();
+        g.change(
+                ("DO 'BEGIN ALTER TABLE %1$s RENAME TO retired;CREATE TABLE %1$s (LIKE retired INCLUDING DEFAULTS, PRIMARY KEY (id));"
+                                + "INSERT INTO %1$s SELECT * FROM retired;END'")
+                        .formatted(table),
+                "DROP TABLE %1$s; ALTER TABLE retired RENAME TO %1$s".formatted(table),
+                Map.of("table", table, "relation", table));
+        g.change(
+                "CREATE TABLE batch AS SELECT id, n FROM {relation} WHERE {where} FOR UPDATE",
+                "DROP TABLE batch");
+    }
+
+    private static void splits(Grammar g) {
+        for (String table : g.tables) {
+            g.schema
+                    .placement()
+                    .add("ALTER TABLE " + table + " SPLIT AT " + g.oneOf("(2)", "(2), (3)"));
+            if (g.chance(0.6)) {
+                g.schema
+                        .placement()
+                        .add("ALTER TABLE " + table + g.oneOf(" SCATTER", " TRANSFER LEADER TO 2"));
+            }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.quorate.tests.sim.schedules;
+
+import io.quorate.tests.sim.schedules.History.Event;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Searches for a run on PostgreSQL that has the answers and final rows of a history of Quorate.
+final class Oracle {
+    static final String SAME = "as on PostgreSQL";
+    private static final String STATEMENT_ORDER = "as if a waiting statement had been sent later";
+    private static final String SERIAL_ORDER = "as in a serial order";
+
+    /// The likeliest orders of every variant of a history are tried first, and then the others.
+    private static final List<Integer> ORDERS_MAX = List.of(2, 150);
+
+    private final Runner postgres;
+    private final Map<Schedule, History> runs = new HashMap<>();
+
+    Oracle(Runner postgres) {
+        this.postgres = postgres;
+    }
+
+    /// Says why the outcome is right; empty if it is not.
+    Optional<String> explain(Schedule schedule, History ours) {
+        if (ours.hasOutcomeOf(run(schedule))) {
+            return Optional.of(SAME);
+        }
+        for (int limit : ORDERS_MAX) {
+            Optional<String> order = findOrder(ours, limit);
+            if (order.isPresent()) {
+                return order;
+            }
+            History variant = ours;
+            for (Difference difference : Difference.values()) {
+                History next = difference.remove(variant, this);
+                if (!next.equals(variant) && findOrder(next, limit).isPresent()) {
+                    return Optional.of("difference " + difference);
+                }
+                variant = next;
+            }
+        }
+        return Optional.empty();
+    }
+
+    History run(Schedule schedule) {
+        return runs.computeIfAbsent(schedule, postgres::run);
+    }
+
+    /// Whether any run on PostgreSQL so far has had such an event.
+    boolean saw(Predicate<Event> condition) {
+        return runs.values().stream().anyMatch(run -> run.has(condition));
+    }
+
+    private Optional<String> findOrder(History history, int limit) {
+        List<Event> completed =
+                history.events().stream()
+                        .sorted(Comparator.comparingInt(Event::end).thenComparing(Event::waited))
+                        .toList();
+        Stream<List<Event>> statements =
+                Stream.concat(
+                        Stream.of(history.events()),
+                        orders(completed.stream().map(List::of).toList(), limit).stream());
+        if (statements.anyMatch(order -> reproduces(history, order))) {
+            return Optional.of(STATEMENT_ORDER);
+        }
+        List<List<Event>> transactions =
+                completed.reversed().stream()
+                        .map(history::transactionOf)
+                        .distinct()
+                        .toList()
+                        .reversed();
+        boolean isSerial =
+                !history.has(event -> event.failedWith("40"))
+                        && orders(transactions, limit).stream()
+                                .anyMatch(order -> reproduces(history, order));
+        return isSerial ? Optional.of(SERIAL_ORDER) : Optional.empty();
+    }
+
+    private boolean reproduces(History history, List<Event> order) {
+        return history.hasOutcomeOf(
+                run(new Schedule(history.sessions(), order.stream().map(Event::step).toList())));
+    }
+
+    /// The first permutations of the units that respect real time: a unit stays behind those that ended before it began.
+    private static List<List<Event>> orders(List<List<Event>> units, int limit) {
+        if (units.isEmpty()) {
+            return List.of(List.of());
+        }
+        List<List<Event>> orders = new ArrayList<>();
+        for (List<Event> first : units) {
+            if (orders.size() < limit
+                    && units.stream().noneMatch(other -> History.precedes(other, first))) {
+                List<List<Event>> others = new ArrayList<>(units);
+                others.remove(first);
+                for (List<Event> rest : orders(others, limit - orders.size())) {
+                    orders.add(Stream.concat(first.stream(), rest.stream()).toList());
+                }
+            }
+        }
+        return orders;
+    }
+}

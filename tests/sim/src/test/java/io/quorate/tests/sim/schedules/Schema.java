@@ -1,0 +1,60 @@
+package io.quorate.tests.sim.schedules;
+
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// The objects and rows that schedules start from.
+///
+/// @param tables referenced tables come first
+/// @param definitions the DDL
+/// @param placement statements that only Quorate runs: splits and leader transfers
+/// @param inserts the statements that add the first rows
+record Schema(
+        List<String> tables,
+        List<String> definitions,
+        List<String> placement,
+        List<String> inserts) {
+    /// Restores the first rows without firing triggers.
+    String resetSql() {
+        return replaceRows(inserts);
+    }
+
+    String clearSql() {
+        return replaceRows(List.of());
+    }
+
+    private String replaceRows(List<String> statements) {
+        return "BEGIN; SET LOCAL session_replication_role = replica; "
+                + tables.reversed().stream()
+                        .map(table -> "DELETE FROM " + table + "; ")
+                        .collect(Collectors.joining())
+                + statements.stream().map(sql -> sql + "; ").collect(Collectors.joining())
+                + "COMMIT";
+    }
+
+    static String rowsSql(String table) {
+        return "SELECT id, r, u, n FROM " + table;
+    }
+
+    String checkSql() {
+        return "ADMIN CHECK TABLE " + String.join(", ", tables);
+    }
+
+    Schema without(String statement) {
+        Predicate<String> kept = Predicate.not(statement::equals);
+        return new Schema(
+                tables,
+                definitions.stream().filter(kept).toList(),
+                placement.stream().filter(kept).toList(),
+                inserts);
+    }
+
+    /// The head of an interleaving script.
+    String script() {
+        StringBuilder text = new StringBuilder();
+        definitions.forEach(sql -> text.append("setup: ").append(sql).append('\n'));
+        placement.forEach(sql -> text.append("split: ").append(sql).append('\n'));
+        return text + "setup: " + resetSql() + "\n";
+    }
+}
