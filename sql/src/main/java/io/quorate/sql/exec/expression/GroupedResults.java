@@ -35,7 +35,7 @@ final class GroupedResults {
     /// one.
     static @Nullable GroupedResults tryCompute(GroupedPlan grouped, Frame frame) {
         GroupedResults results = new GroupedResults(grouped, frame);
-        Account account = frame.run().workspace().fixed();
+        Account account = frame.run().workspace().spillable();
         try {
             if (results.fill(frame, account)) {
                 frame.onClose(account::close);

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.numeric.Numeric;
@@ -18,16 +19,24 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Arguments match only if they are indistinguishable. SQL equality is too coarse, since a subquery can
 /// tell 1.0 from 1.00 and `1 day` from `24 hours`, and some types have none.
+///
+/// Results that can be computed again count as spillable memory, so they never take the room of a value that must be
+/// in memory.
 final class SubqueryCache implements Frame.Resource {
     private static final int ENTRIES_MAX = 10_000;
 
+    /// A cache takes at most this part of `work_mem`, which leaves the rest to sorts and joins.
+    private static final int QUOTA_PARTS = 4;
+
     private final Map<List<@Nullable Object>, @Nullable Object> results = new HashMap<>();
     private final Account account;
+    private final long bytesMax;
     private long misses;
     private @Nullable GroupedResults groups;
 
-    SubqueryCache(Account account) {
-        this.account = account;
+    SubqueryCache(Workspace workspace, boolean hasArguments) {
+        account = hasArguments ? workspace.spillable() : workspace.fixed();
+        bytesMax = workspace.quotaBytes() / QUOTA_PARTS;
     }
 
     /// Null if an argument is of a type that is not cached.
@@ -58,11 +67,13 @@ final class SubqueryCache implements Frame.Resource {
     }
 
     /// False if there is no room. A result without arguments is always kept.
-    boolean tryPut(List<@Nullable Object> key, @Nullable Object result) {
-        long bytes = HeapSize.of(key.toArray()) + HeapSize.MAP_ENTRY + HeapSize.of(result);
+    boolean tryPut(List<@Nullable Object> key, @Nullable Object result, long resultBytes) {
+        long bytes = HeapSize.of(key.toArray()) + HeapSize.MAP_ENTRY + resultBytes;
         if (key.isEmpty()) {
             account.take(bytes);
-        } else if (results.size() == ENTRIES_MAX || !account.tryTake(bytes)) {
+        } else if (results.size() == ENTRIES_MAX
+                || account.heldBytes() + bytes > bytesMax
+                || !account.tryTake(bytes)) {
             return false;
         }
         results.put(key, result);

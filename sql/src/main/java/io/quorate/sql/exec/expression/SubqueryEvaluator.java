@@ -109,7 +109,11 @@ final class SubqueryEvaluator implements Evaluator {
         }
         Frame home = isVolatile && values.length > 0 ? frame : frame.innermostWith(outerTables);
         SubqueryCache cache =
-                home.kept(cacheKey, () -> new SubqueryCache(home.run().workspace().fixed()));
+                home.kept(
+                        cacheKey,
+                        () ->
+                                new SubqueryCache(
+                                        home.run().workspace(), !isVolatile && values.length > 0));
         List<@Nullable Object> key = SubqueryCache.keyOf(isVolatile ? NO_ROW : values);
         if (key != null && cache.contains(key)) {
             return cache.get(key);
@@ -123,10 +127,9 @@ final class SubqueryEvaluator implements Evaluator {
             return result;
         }
         if (result instanceof Answers answers) {
-            answers.isKept =
-                    (key.isEmpty() || !answers.rows.isOnDisk()) && cache.tryPut(key, answers);
+            answers.offerTo(cache, key);
         } else {
-            cache.tryPut(key, result);
+            cache.tryPut(key, result, HeapSize.of(result));
         }
         return result;
     }
@@ -233,6 +236,22 @@ final class SubqueryEvaluator implements Evaluator {
                     if (keys.add(key)) {
                         account.take(key.heapBytes() + HeapSize.MAP_ENTRY);
                     }
+                }
+            }
+        }
+
+        /// If there are arguments, the cache counts the rows and takes over the charge for the keys.
+        void offerTo(SubqueryCache cache, List<@Nullable Object> arguments) {
+            if (arguments.isEmpty()) {
+                isKept = cache.tryPut(arguments, this, 0);
+            } else if (!rows.isOnDisk()) {
+                long bytes = account.heldBytes();
+                for (@Nullable Object[] row : rows) {
+                    bytes += HeapSize.of(row);
+                }
+                isKept = cache.tryPut(arguments, this, bytes);
+                if (isKept) {
+                    account.close();
                 }
             }
         }
