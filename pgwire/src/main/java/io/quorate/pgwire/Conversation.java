@@ -14,6 +14,7 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.internal.notice.NoticeSender;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.internal.replication.ReplicationSession;
 import java.util.List;
@@ -70,6 +71,12 @@ final class Conversation {
         pipeline = new MessagePipeline(session, io, this::find);
         if (session instanceof PipelinedSession pipelined) {
             pipelined.setPipeline(pipeline);
+        }
+        if (session instanceof NoticeSender sender) {
+            sender.sendNoticesTo(notice -> {
+                reply.notice(notice);
+                io.send(reply.buffer());
+            });
         }
     }
 
@@ -370,10 +377,17 @@ final class Conversation {
         descriptions.forget();
         sendNotices();
         return switch (outcome) {
-            case Outcome.CopyIn copy -> new Outcome.Complete(copies.receive(copy.sink()));
+            case Outcome.CopyIn copy -> new Outcome.Complete(receive(copy));
             case Outcome.CopyOut copy -> new Outcome.Complete(copies.send(copy.source()));
             case Outcome.Complete _, Outcome.Suspended _, Outcome.Empty _ -> outcome;
         };
+    }
+
+    /// Some drivers do not read while they send COPY data. Notices would fill the socket and block both sides.
+    private String receive(Outcome.CopyIn copy) {
+        return session instanceof NoticeSender sender
+                ? sender.holdingNotices(() -> copies.receive(copy.sink()))
+                : copies.receive(copy.sink());
     }
 
     private void complete(Outcome outcome) {

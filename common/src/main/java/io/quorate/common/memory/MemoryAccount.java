@@ -18,6 +18,11 @@ public final class MemoryAccount implements AutoCloseable {
         this.pool = pool;
     }
 
+    /// The limit of its pool.
+    public long bytesMax() {
+        return pool.bytesMax();
+    }
+
     /// An empty reservation.
     ///
     /// @param what it is for, for errors: "a cursor"

@@ -23,6 +23,10 @@ public final class MemoryPool {
         this.parent = parent;
     }
 
+    long bytesMax() {
+        return bytesMax;
+    }
+
     public long heldBytes() {
         return heldBytes.get();
     }

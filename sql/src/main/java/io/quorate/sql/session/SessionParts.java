@@ -123,7 +123,7 @@ final class SessionParts implements AutoCloseable {
                         new SessionTriggers(session, routines, services.binder()));
         runner =
                 new StatementRunner(
-                        functions, workspaces, services.statistics(), services.stages());
+                        functions, workspaces, services.statistics(), services.stages(), notices);
         bodies =
                 new SessionBodies(
                         session, runner, statements.planner(), memory, workspaces, cursors);

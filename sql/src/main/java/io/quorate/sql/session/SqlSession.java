@@ -16,6 +16,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.internal.LockingSession;
+import io.quorate.sql.internal.notice.NoticeSender;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.internal.replication.ReplicationSession;
@@ -59,7 +60,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session on this node: the calls of the protocol, each handed to the part that does the work.
-public final class SqlSession implements PipelinedSession, ReplicationSession, LockingSession {
+public final class SqlSession
+        implements PipelinedSession, ReplicationSession, LockingSession, NoticeSender {
     private final Clock clock;
     private final RoundTrips roundTrips = new RoundTrips();
     private final StatementMonitor monitor;
@@ -493,6 +495,16 @@ public final class SqlSession implements PipelinedSession, ReplicationSession, L
     @Override
     public List<Notice> takeNotices() {
         return parts.notices().take();
+    }
+
+    @Override
+    public void sendNoticesTo(Consumer<Notice> client) {
+        parts.notices().sendTo(client);
+    }
+
+    @Override
+    public <T> T holdingNotices(Supplier<T> work) {
+        return parts.notices().holding(work);
     }
 
     @Override

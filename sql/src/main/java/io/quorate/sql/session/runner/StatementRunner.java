@@ -23,6 +23,7 @@ import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.runner.Admission.Admitted;
 import io.quorate.sql.session.service.Workspaces;
+import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.txn.api.Transaction;
@@ -49,6 +50,7 @@ public final class StatementRunner {
     private final Workspaces workspaces;
     private final StatisticsKeeper statistics;
     private final Stages stages;
+    private final NoticeQueue notices;
     private final Admission admission;
     private final Admission.TransactionSource inSession;
 
@@ -64,11 +66,13 @@ public final class StatementRunner {
             SessionFunctions functions,
             Workspaces workspaces,
             StatisticsKeeper statistics,
-            Stages stages) {
+            Stages stages,
+            NoticeQueue notices) {
         this.functions = functions;
         this.workspaces = workspaces;
         this.statistics = statistics;
         this.stages = stages;
+        this.notices = notices;
         transactions = functions.session().transactions();
         admission = new Admission(transactions);
         inSession = admission.inSession();
@@ -438,7 +442,8 @@ public final class StatementRunner {
     }
 
     private <T> T retrying(UndoLog.Scope scope, Attempts<T> attempts) {
-        return transactions.locks().restartable(() -> attemptUntilDone(scope, attempts));
+        return notices.holding(
+                () -> transactions.locks().restartable(() -> attemptUntilDone(scope, attempts)));
     }
 
     /// The one retry loop.

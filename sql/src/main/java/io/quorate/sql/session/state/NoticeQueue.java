@@ -7,30 +7,67 @@ import io.quorate.sql.session.transaction.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// The notices that the client has not been sent yet.
+/// Passes notices to the client, and queues those that cannot be sent yet: while their statement may still run again, and
+/// in a session without a connection, whose owner [takes][#take] them.
 public final class NoticeQueue {
     /// A notice with its encoded message, besides its texts.
     private static final int NOTICE_BYTES = 256;
 
     private final Reservation memory;
+    private final long heldBytesMax;
     private List<Notice> notices = new ArrayList<>();
+    private @Nullable Consumer<Notice> client;
+
+    /// The number of open calls of [#holding].
+    private int holds;
+
+    /// The number of notices that have been sent or taken from the queue.
+    private long takenCount;
 
     public NoticeQueue(MemoryAccount account) {
         memory = account.open("a notice");
+        heldBytesMax = account.bytesMax() / 2;
+    }
+
+    public void sendTo(Consumer<Notice> newClient) {
+        client = newClient;
+    }
+
+    /// Queues the notices of `work` until it ends. If the queue fills up, they are sent early, and a retry repeats them.
+    public <T> T holding(Supplier<T> work) {
+        holds++;
+        try {
+            return work.get();
+        } finally {
+            if (--holds == 0 && client != null) {
+                take().forEach(client);
+            }
+        }
     }
 
     /// A statement that runs again raises its notices again.
     public void undoOnRetry(UndoLog undo) {
         undo.register(
                 Set.of(UndoLog.Scope.ROW_RETRY, UndoLog.Scope.SCHEMA_RETRY),
-                () -> notices.size(),
+                () -> takenCount + notices.size(),
                 this::keep);
     }
 
     public void add(Notice notice) {
-        memory.grow(bytesOf(notice));
-        notices.add(notice);
+        long bytes = memory.bytes() + bytesOf(notice);
+        if (client == null) {
+            memory.resize(bytes);
+            notices.add(notice);
+        } else if (holds > 0 && bytes <= heldBytesMax && memory.tryResize(bytes)) {
+            notices.add(notice);
+        } else {
+            take().forEach(client);
+            client.accept(notice);
+        }
     }
 
     public List<Notice> take() {
@@ -38,20 +75,25 @@ public final class NoticeQueue {
             return List.of();
         }
         List<Notice> taken = notices;
+        takenCount += taken.size();
         notices = new ArrayList<>();
         memory.release();
         return taken;
     }
 
-    private void keep(int count) {
-        while (notices.size() > count) {
+    private void keep(long count) {
+        while (notices.size() > Math.max(0, count - takenCount)) {
             memory.resize(memory.bytes() - bytesOf(notices.removeLast()));
         }
     }
 
     private static long bytesOf(Notice notice) {
         String detail = notice.detail();
+        String hint = notice.hint();
         return NOTICE_BYTES
-                + 4L * (notice.message().length() + (detail == null ? 0 : detail.length()));
+                + 4L
+                        * (notice.message().length()
+                                + (detail == null ? 0 : detail.length())
+                                + (hint == null ? 0 : hint.length()));
     }
 }
