@@ -3,7 +3,9 @@ package io.quorate.sql.function;
 import org.jspecify.annotations.Nullable;
 
 /// One place of call of a user's routine. The session runs the body that the routine has then.
-public record RoutineImplementation(int oid, Signature signature, boolean isStrict)
+///
+/// @param cost of one call, in calls of an operator
+public record RoutineImplementation(int oid, Signature signature, boolean isStrict, float cost)
         implements Implementation {
     @Override
     public @Nullable Object call(CallContext context, @Nullable Object[] arguments) {

@@ -429,7 +429,7 @@ public final class RoutineCalls {
     static ResolvedFunction function(RoutineDescriptor routine, Signature signature) {
         boolean isStrict = routine.attributes().isStrict();
         Implementation implementation =
-                new RoutineImplementation((int) routine.oid(), signature, isStrict);
+                new RoutineImplementation((int) routine.oid(), signature, isStrict, routine.attributes().cost());
         SqlFunction function =
                 new SqlFunction(
                         (int) routine.oid(),

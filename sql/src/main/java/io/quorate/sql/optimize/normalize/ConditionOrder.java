@@ -2,30 +2,42 @@ package io.quorate.sql.optimize.normalize;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.function.RoutineImplementation;
 import java.util.Comparator;
 import java.util.List;
 
 /// Asks what costs little first, so that what costs more is asked of fewer rows. PostgreSQL does the same
 /// (`order_qual_clauses`), so that a mistake is noticed by both or by none.
-final class ConditionOrder {
+public final class ConditionOrder {
     /// Of a query inside a condition, in calls.
     private static final int QUERY_COST = 1_000;
+
+    /// Of a query that runs only once: after operators, but before a routine of the default cost.
+    private static final int UNCORRELATED_QUERY_COST = 50;
+
+    /// Longer lists are hashed.
+    private static final int LIST_COST_MAX = 16;
 
     private ConditionOrder() {}
 
     static Expr cheapFirst(Expr condition) {
         List<Expr> ordered = Exprs.conjuncts(condition);
-        ordered.sort(Comparator.comparingInt(ConditionOrder::cost));
+        ordered.sort(Comparator.comparingDouble(ConditionOrder::cost));
         return Exprs.and(ordered);
     }
 
-    /// How many functions and operators are called.
-    private static int cost(Expr expr) {
-        int own =
+    /// The cost of one evaluation, in calls of an operator.
+    public static double cost(Expr expr) {
+        double own =
                 switch (expr) {
-                    case Expr.Subquery _ -> QUERY_COST;
+                    case Expr.Subquery query ->
+                            query.arguments().isEmpty() ? UNCORRELATED_QUERY_COST : QUERY_COST;
+                    case Expr.Call call
+                            when call.callee().implementation()
+                                    instanceof RoutineImplementation routine ->
+                            routine.cost();
                     case Expr.Call _, Expr.Cast _, Expr.IsDistinct _, Expr.NullIf _ -> 1;
-                    case Expr.InList list -> list.values().size();
+                    case Expr.InList list -> Math.min(list.values().size(), LIST_COST_MAX);
                     case Expr.QuantifiedArray _ -> 5;
                     case Expr.RowCompare compare -> compare.operators().size();
                     default -> 0;

@@ -28,6 +28,9 @@ public final class ConstantFolding {
                                 : rel.withInputs(
                                         inputs.stream().map(ConstantFolding::apply).toList()))
                         .mapExpressions(ConstantFolding::fold);
+        if (folded instanceof Rel.Join join && Exprs.callsRoutine(join.condition())) {
+            folded = join.mapExpressions(ConditionOrder::cheapFirst);
+        }
         return folded instanceof Rel.Filter filter ? filtered(filter) : EmptyJoins.pruned(folded);
     }
 

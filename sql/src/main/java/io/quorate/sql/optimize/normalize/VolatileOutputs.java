@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Moves the volatile output columns of a query block above its ORDER BY and DISTINCT ON, so that they are
-/// computed in the order of the result and not for rows beyond LIMIT. Sort keys stay below.
+/// computed in the order of the result and not for rows beyond LIMIT. Sort keys stay below. Stable outputs move too,
+/// unless a key is volatile, so that they see the effects of the outputs to their left.
 ///
 /// This is semantics, not optimization. It must see the binder's tree, where the projection directly under a
 /// sort is the select list of the same block.
@@ -76,11 +77,13 @@ final class VolatileOutputs {
     private static Rel split(Rel.Project project, List<SortKey> keys, List<Integer> distinctOn) {
         List<Expr> below = new ArrayList<>(project.expressions());
         List<Expr> above = new ArrayList<>();
+        List<Integer> keySlots = new ArrayList<>(distinctOn);
+        keys.forEach(key -> keySlots.add(key.slot()));
+        boolean hasVolatileKey = keySlots.stream().map(below::get).anyMatch(Exprs::isVolatile);
         for (Expr output : project.expressions()) {
             int slot = above.size();
-            boolean isKey =
-                    distinctOn.contains(slot) || keys.stream().anyMatch(key -> key.slot() == slot);
-            if (isKey || !Exprs.isVolatile(output)) {
+            boolean moves = hasVolatileKey ? Exprs.isVolatile(output) : !Exprs.isImmutable(output);
+            if (keySlots.contains(slot) || !moves) {
                 above.add(new Expr.ColumnRef(slot, output.type()));
             } else {
                 below.set(slot, Expr.Constant.nullOf(output.type()));

@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.optimize.normalize.ConditionOrder;
 import io.quorate.sql.optimize.rel.AlgebraRel;
 import io.quorate.sql.optimize.rel.NodeRule;
 import io.quorate.sql.optimize.rel.Nodes;
@@ -20,7 +21,7 @@ import org.apache.calcite.rel.core.Sort;
 import org.apache.calcite.rel.logical.LogicalFilter;
 
 /// Pushes conjuncts below lateral joins, sorts and row locks, and below groupings, windows and DISTINCT where
-/// they keep or remove whole groups.
+/// they keep or remove whole groups. They also go below a volatile filter that calls a more costly routine.
 final class FilterTransposeRule extends NodeRule<LogicalFilter> {
     FilterTransposeRule() {
         super(LogicalFilter.class);
@@ -37,7 +38,9 @@ final class FilterTransposeRule extends NodeRule<LogicalFilter> {
         List<Expr> above = new ArrayList<>();
         for (Expr conjunct : Nodes.conjuncts(filter)) {
             BitSet slots = Exprs.slots(conjunct);
-            if (!slots.isEmpty() && slots.stream().allMatch(pushable::containsKey)) {
+            if (!slots.isEmpty()
+                    && slots.stream().allMatch(pushable::containsKey)
+                    && mayPrecede(conjunct, node)) {
                 below.add(
                         Exprs.rewrite(
                                 conjunct,
@@ -56,6 +59,13 @@ final class FilterTransposeRule extends NodeRule<LogicalFilter> {
         return List.of(Nodes.filter(node.copy(node.getTraitSet(), List.of(input)), above));
     }
 
+    private static boolean mayPrecede(Expr conjunct, RelNode node) {
+        return !(node instanceof AlgebraRel algebra
+                        && algebra.operator() instanceof Rel.Filter filter)
+                || ConditionOrder.cost(conjunct)
+                        < ConditionOrder.cost(Exprs.conjuncts(filter.condition()).getFirst());
+    }
+
     /// The output columns that a pushed conjunct may read, each as an expression over the input.
     private static Map<Integer, Expr> pushableColumns(RelNode node) {
         if (node instanceof Sort sort) {
@@ -70,6 +80,8 @@ final class FilterTransposeRule extends NodeRule<LogicalFilter> {
             case Rel.Lateral lateral
                     when lateral.kind() == JoinKind.INNER || lateral.kind() == JoinKind.LEFT ->
                     byPosition(Nodes.columns(node.getInput(0), 0));
+            case Rel.Filter filter when Exprs.callsRoutine(filter.condition()) ->
+                    byPosition(Nodes.columns(node, 0));
             case Rel.LockRows _ -> byPosition(Nodes.columns(node, 0));
             case Rel.Aggregate aggregate
                     when aggregate.sets().isPlain()
