@@ -147,7 +147,7 @@ public final class Binder {
         binding.allowChangesIn(
                 withOf(statement),
                 (change, scope, position) -> changeInWith(binding, change, scope, position));
-        BoundStatement bound = byKind(binding, statement);
+        BoundStatement bound = binding.within(statement, () -> byKind(binding, statement));
         if (bound.columns().size() > COLUMNS_MAX) {
             throw new QuorateException(
                     ErrorCode.TOO_MANY_COLUMNS,

@@ -4,14 +4,17 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.bind.query.FromBinder.Item;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
@@ -55,6 +58,12 @@ final class JoinBinder {
                             "The combining JOIN type must be INNER or LEFT for a LATERAL"
                                     + " reference.");
         }
+        if (kind == JoinKind.RIGHT || kind == JoinKind.FULL) {
+            left = marked(left);
+        }
+        if (kind == JoinKind.LEFT || kind == JoinKind.FULL) {
+            right = marked(right);
+        }
         Item joined;
         if (join.natural()) {
             List<Name> shared = sharedNames(left, right, join.position());
@@ -74,6 +83,39 @@ final class JoinBinder {
         }
         TableExpression.TableAlias alias = join.alias();
         return alias == null ? joined : aliased(joined, alias);
+    }
+
+    /// Adds a column that is never NULL to the nullable side, if the statement names a system column that could not
+    /// otherwise tell a missing row from a row of NULLs.
+    private Item marked(Item side) {
+        if (side.tables().stream()
+                .flatMap(table -> table.hidden().stream())
+                .filter(column -> !SystemColumns.tellsAbsence(column))
+                .map(Scope.Column::name)
+                .distinct()
+                .noneMatch(binding::namesQualified)) {
+            return side;
+        }
+        Expr marker = new Expr.ColumnRef(side.width(), SqlType.BOOL);
+        List<Scope.Table> tables = new ArrayList<>();
+        for (Scope.Table table : side.tables()) {
+            List<Scope.Column> hidden = new ArrayList<>();
+            for (Scope.Column column : table.hidden()) {
+                hidden.add(
+                        SystemColumns.tellsAbsence(column)
+                                ? column
+                                : column.mapped(value -> SystemColumns.ifPresent(marker, value)));
+            }
+            tables.add(table.withHidden(hidden));
+        }
+        List<Expr> row = new ArrayList<>(BoundRel.references(side.rel()));
+        row.add(Expr.Constant.TRUE);
+        return new Item(
+                new Rel.Project(side.rel(), row),
+                tables,
+                side.columns(),
+                side.lateral(),
+                side.locks());
     }
 
     private static List<Name> sharedNames(Item left, Item right, int position) {

@@ -57,6 +57,11 @@ public final class QueryBinder {
 
     /// @param lock of a locking clause further out, for a subquery in FROM or a view
     BoundRel bind(Query query, Scope scope, boolean settled, RowLocks.@Nullable Lock lock) {
+        return binding.within(query, () -> clauses(query, scope, settled, lock));
+    }
+
+    private BoundRel clauses(
+            Query query, Scope scope, boolean settled, RowLocks.@Nullable Lock lock) {
         RowLocks locks = new RowLocks(query, lock, binding);
         CommonTables commonTables = new CommonTables(binding, this, scope);
         Scope inner = commonTables.define(query.with());

@@ -71,7 +71,10 @@ public final class Binding {
     /// Whose privileges count: those of the statement's role, or of a view's owner.
     private long reader = RequiredPrivileges.INVOKER;
 
-    private @Nullable With statementWith;
+    /// The statement or stored query that is being bound.
+private @Nullable Node root;
+
+private @Nullable With statementWith;
     private @Nullable Changes changes;
 
     /// Binds the data-modifying statements in a WITH.
@@ -195,7 +198,17 @@ public final class Binding {
         return exposesRowKeys;
     }
 
-    /// Says that the statement is a definition that an older release stored as plain text.
+    /// Binds a statement or a query. The outermost one is what [#namesQualified] searches.
+public <T> T within(Node node, Supplier<T> work) {
+if (root != null) { return work.get(); }
+root = node;
+try { return work.get(); } finally { root = null; } }
+
+/// Whether the statement has a reference such as `t.column`. Walks the syntax tree.
+public boolean namesQualified(String column) {
+return root != null && SystemColumns.hasReference(root, each -> each.parts().size() > 1 && each.last().equals(column)); }
+
+/// Says that the statement is a definition that an older release stored as plain text.
     public void readOlderText() {
         readsOlderText = true;
     }

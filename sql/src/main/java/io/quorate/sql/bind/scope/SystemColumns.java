@@ -1,5 +1,7 @@
 package io.quorate.sql.bind.scope;
 
+import java.util.function.Predicate;
+import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
@@ -62,13 +64,14 @@ public final class SystemColumns {
     }
 
     public static boolean namesRowKey(Statement statement) {
-        boolean[] found = new boolean[1];
-        Trees.walk(
-                statement,
+        return hasReference(statement, column -> column.last().equals(ROW_KEY)); }
+
+static boolean hasReference(Node root, Predicate<Expression.ColumnReference> matches) {
+boolean[] found = new boolean[1]; Trees.walk(root,
                 node ->
                         found[0] |=
                                 node instanceof Expression.ColumnReference column
-                                        && column.last().equals(ROW_KEY));
+                                        && matches.test(column));
         return found[0];
     }
 
@@ -86,7 +89,7 @@ public final class SystemColumns {
     }
 
     /// Where an outer join found no row, `tableoid` is NULL like the rest, which a column that is never
-    /// NULL gives away. Without such a column it cannot be named there.
+    /// NULL gives away. Without such a column the join adds a marker.
     ///
     /// @param oid over a row that is there
     public static Scope.Column tableOid(Relation relation, Expr oid, String alias) {
@@ -97,22 +100,19 @@ public final class SystemColumns {
         int slot = 0;
         for (RelationColumn column : relation.columns()) {
             if (column.notNull()) {
-                Expr present = new Expr.IsNull(new Expr.ColumnRef(slot, column.type()), true);
-                Expr absent = Expr.Constant.nullOf(value.type());
-                return new Scope.Column(
-                        name,
-                        new Expr.Case(List.of(present, value, absent), value.type()),
-                        0,
-                        0,
-                        alias);
+                return new Scope.Column(name, ifPresent(new Expr.ColumnRef(slot, column.type()), value), 0, 0, alias);
             }
             slot++;
         }
         return new Scope.Column(name, value, 0, 0, alias);
     }
 
-    /// Whether a column of [#of] is NULL where an outer join found no row.
-    static boolean tellsAbsence(Scope.Column column) {
+    /// The value, or NULL where the marker is NULL.
+public static Expr ifPresent(Expr marker, Expr value) {
+return new Expr.Case(List.of(new Expr.IsNull(marker, true), value, Expr.Constant.nullOf(value.type())), value.type()); }
+
+/// Whether a column of [#of] is NULL where an outer join found no row.
+    public static boolean tellsAbsence(Scope.Column column) {
         return isRowKey(column)
                 || (column.expr() instanceof Expr.Case value
                         && value.children().getFirst() instanceof Expr.IsNull present
