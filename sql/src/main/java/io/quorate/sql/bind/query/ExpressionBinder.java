@@ -1,5 +1,6 @@
 package io.quorate.sql.bind.query;
 
+import io.quorate.sql.bind.resolve.RowKeyComparisons;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
@@ -116,7 +117,8 @@ public final class ExpressionBinder {
                 };
         binding.record(found -> found.bound(expression, bound));
         Expr finished = CollationBinder.finished(expression, bound, binding);
-        return Domains.fillsRow(bound)
+        if (binding.exposesRowKeys()) { finished = RowKeyComparisons.checked(finished, binding); }
+return Domains.fillsRow(bound)
                 ? new Domains(binding).filled(expression, finished)
                 : finished;
     }
@@ -391,10 +393,10 @@ public final class ExpressionBinder {
             expr = new Expr.Correlated(reference.index(), reference.type());
             binding.place(expr, column.display(), position);
         }
-        return expr;
-    }
+if (column.number() == SystemColumns.ROW_KEY_NUMBER) { binding.noteRowKey(expr); }
+return expr; }
 
-    private QuorateException undefined(List<String> parts, int position) {
+private QuorateException undefined(List<String> parts, int position) {
         if (parts.size() == 1) {
             return Errors.error(
                     ErrorCode.UNDEFINED_COLUMN,

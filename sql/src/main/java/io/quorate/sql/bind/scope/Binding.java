@@ -22,9 +22,11 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.stored.Resolution;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,13 +53,14 @@ public final class Binding {
     private final Map<Expr, NamePlace> places = new IdentityHashMap<>();
     private final Map<Node, DeclaredType> declared = new IdentityHashMap<>();
     private final Map<Expression, Scope.Column> starColumns = new IdentityHashMap<>();
+    private @Nullable Set<Expr> rowKeys;
     private List<StoredQuery.Source> sources = List.of();
     private @Nullable Resolution resolution;
     private int commonTables;
     private int callDepth;
     private long writtenExpressions;
     private long expressions;
-    private boolean exposesRowKeys;
+
     private boolean hasCollations;
     private boolean readsOlderText;
     private boolean bindsNewDefinition;
@@ -72,9 +75,9 @@ public final class Binding {
     private long reader = RequiredPrivileges.INVOKER;
 
     /// The statement or stored query that is being bound.
-private @Nullable Node root;
+    private @Nullable Node root;
 
-private @Nullable With statementWith;
+    private @Nullable With statementWith;
     private @Nullable Changes changes;
 
     /// Binds the data-modifying statements in a WITH.
@@ -191,24 +194,45 @@ private @Nullable With statementWith;
 
     /// Gives the tables of the statement, but not those inside views, the column `ctid`.
     public void exposeRowKeys() {
-        exposesRowKeys = true;
+        rowKeys = Collections.newSetFromMap(new IdentityHashMap<>());
     }
 
     public boolean exposesRowKeys() {
-        return exposesRowKeys;
+        return rowKeys != null;
+    }
+
+    /// Notes a reference to `ctid`.
+    public void noteRowKey(Expr reference) {
+        if (rowKeys != null) {
+            rowKeys.add(reference);
+        }
+    }
+
+    public boolean isRowKey(Expr reference) {
+        return rowKeys != null && rowKeys.contains(reference);
     }
 
     /// Binds a statement or a query. The outermost one is what [#namesQualified] searches.
-public <T> T within(Node node, Supplier<T> work) {
-if (root != null) { return work.get(); }
-root = node;
-try { return work.get(); } finally { root = null; } }
+    public <T> T within(Node node, Supplier<T> work) {
+        if (root != null) {
+            return work.get();
+        }
+        root = node;
+        try {
+            return work.get();
+        } finally {
+            root = null;
+        }
+    }
 
-/// Whether the statement has a reference such as `t.column`. Walks the syntax tree.
-public boolean namesQualified(String column) {
-return root != null && SystemColumns.hasReference(root, each -> each.parts().size() > 1 && each.last().equals(column)); }
+    /// Whether the statement has a reference such as `t.column`. Walks the syntax tree.
+    public boolean namesQualified(String column) {
+        return root != null
+                && SystemColumns.hasReference(
+                        root, each -> each.parts().size() > 1 && each.last().equals(column));
+    }
 
-/// Says that the statement is a definition that an older release stored as plain text.
+    /// Says that the statement is a definition that an older release stored as plain text.
     public void readOlderText() {
         readsOlderText = true;
     }

@@ -18,7 +18,10 @@ import java.util.List;
 /// The columns that every relation has without showing them. Of PostgreSQL's there is `tableoid`; the
 /// others tell of its storage.
 public final class SystemColumns {
-    private static final String ROW_KEY = "ctid";
+    /// The column number of `ctid`, which it keeps in the output of a subquery.
+public static final int ROW_KEY_NUMBER = -1;
+
+private static final String ROW_KEY = "ctid";
     private static final String CATALOG_VERSION = "xmin";
 
     private SystemColumns() {}
@@ -54,8 +57,7 @@ public final class SystemColumns {
         return new Scope.Column(
                 ROW_KEY,
                 new Expr.ColumnRef(table.columns().size(), SqlType.BYTEA),
-                relation,
-                -1,
+                relation, ROW_KEY_NUMBER,
                 alias);
     }
 
