@@ -1,5 +1,6 @@
 package io.quorate.sql.type;
 
+import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -143,8 +144,18 @@ public final class Types {
         return types;
     }
 
-    /// A number as a value of `xid`: 32 bits, and none of the three special ids.
-    public static long xid(long number) {
-        return 3 + number % ((1L << 32) - 3);
+    /// The `xid` for an `xid8`. A transaction's `xid8` is its start timestamp, whose low bits wrap within seconds. Its `xid`
+    /// follows the timestamp's ordinal instead, and is a positive `integer`. A number that is no timestamp of the years
+    /// 2004 to 2109 keeps its low 32 bits, as in PostgreSQL.
+    public static long xid(long xid8) {
+        boolean isTimestamp = xid8 >= 1L << 58 && xid8 < 1L << 60;
+        return isTimestamp
+                ? normalXid(new Timestamp(xid8).ordinal())
+                : Integer.toUnsignedLong((int) xid8);
+    }
+
+    /// A counter as an `xid` that fits `integer` and is none of the three special ids.
+    public static long normalXid(long counter) {
+        return 3 + counter % ((1L << 31) - 3);
     }
 }

@@ -5,6 +5,10 @@ package io.quorate.tso.api;
 /// odd, so the two never meet.
 public record Timestamp(long value) implements Comparable<Timestamp> {
     public static final int LOGICAL_BITS = 18;
+
+    /// How far [#ordinal] advances in a millisecond.
+    public static final int ORDINALS_PER_MILLI = 128;
+
     public static final Timestamp ZERO = new Timestamp(0);
     public static final Timestamp MAX = new Timestamp(Long.MAX_VALUE - 1);
 
@@ -15,6 +19,12 @@ public record Timestamp(long value) implements Comparable<Timestamp> {
     /// Milliseconds since 1970 as the oracle counts them.
     public long millis() {
         return value >>> LOGICAL_BITS;
+    }
+
+    /// A denser number for a timestamp from the oracle, for identifiers with few bits. It grows strictly while the oracle
+    /// hands out at most [#ORDINALS_PER_MILLI] timestamps a millisecond on average.
+    public long ordinal() {
+        return millis() * ORDINALS_PER_MILLI + (value & ((1L << LOGICAL_BITS) - 1)) / 2;
     }
 
     public boolean isAfter(Timestamp other) {

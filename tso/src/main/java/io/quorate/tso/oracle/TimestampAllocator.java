@@ -105,6 +105,7 @@ public final class TimestampAllocator {
         advance(now);
         if (LOGICAL_END - logical < 2L * count) {
             moveTo(currentMillis + 1);
+            logical = 0;
         }
         if (currentMillis > limitMillis) {
             return new Allocation.NeedsLimit(term, currentMillis + WINDOW_MILLIS);
@@ -149,8 +150,12 @@ public final class TimestampAllocator {
 
     private void moveTo(long millis) {
         if (millis > currentMillis) {
+            // The excess of a burst carries over, so that its ordinals are not used again.
+            logical =
+                    Math.max(
+                            0,
+                            logical - 2 * (millis - currentMillis) * Timestamp.ORDINALS_PER_MILLI);
             currentMillis = millis;
-            logical = 0;
             physicalNanos = Math.max(physicalNanos, millis * NANOS_PER_MILLI);
         }
     }

@@ -67,6 +67,25 @@ class TimestampAllocatorTest {
         assertThat(last).isPositive();
     }
 
+    @Test
+    void ordinalsGrowStrictlyThroughBursts() {
+        Random random = new Random(1);
+        long start = 1_800_000_000_000L;
+        TimestampAllocator allocator = new TimestampAllocator();
+        allocator.lead(1, 0, reading(start, start, 0));
+        allocator.limitRaised(1, start + 100_000);
+        long last = 0;
+        for (int i = 0; i < 20_000; i++) {
+            int count = i % 2_000 == 0 ? 100_000 : 1 + random.nextInt(100);
+            Timestamp first =
+                    ((Allocation.Granted) allocator.allocate(count, reading(start + i, start, 0)))
+                            .first();
+            assertThat(first.millis()).isEqualTo(start + i);
+            assertThat(first.ordinal()).isGreaterThan(last);
+            last = new Timestamp(first.value() + 2L * (count - 1)).ordinal();
+        }
+    }
+
     private static ClockReading reading(long realMillis, long startMillis, long wallOffset) {
         return new ClockReading(
                 (realMillis - startMillis) * 1_000_000,

@@ -1,7 +1,5 @@
 package io.quorate.sql.bind.scope;
 
-import java.util.function.Predicate;
-import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
@@ -9,19 +7,21 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// The columns that every relation has without showing them. Of PostgreSQL's there is `tableoid`; the
 /// others tell of its storage.
 public final class SystemColumns {
     /// The column number of `ctid`, which it keeps in the output of a subquery.
-public static final int ROW_KEY_NUMBER = -1;
+    public static final int ROW_KEY_NUMBER = -1;
 
-private static final String ROW_KEY = "ctid";
+    private static final String ROW_KEY = "ctid";
     private static final String CATALOG_VERSION = "xmin";
 
     private SystemColumns() {}
@@ -39,7 +39,7 @@ private static final String ROW_KEY = "ctid";
                 ofRow(
                         CATALOG_VERSION,
                         relation,
-                        new Expr.Constant(Types.xid(schema.unrecordedVersion()), SqlType.XID),
+                        new Expr.Constant(Types.normalXid(schema.unrecordedVersion()), SqlType.XID),
                         alias));
     }
 
@@ -57,7 +57,8 @@ private static final String ROW_KEY = "ctid";
         return new Scope.Column(
                 ROW_KEY,
                 new Expr.ColumnRef(table.columns().size(), SqlType.BYTEA),
-                relation, ROW_KEY_NUMBER,
+                relation,
+                ROW_KEY_NUMBER,
                 alias);
     }
 
@@ -66,10 +67,13 @@ private static final String ROW_KEY = "ctid";
     }
 
     public static boolean namesRowKey(Statement statement) {
-        return hasReference(statement, column -> column.last().equals(ROW_KEY)); }
+        return hasReference(statement, column -> column.last().equals(ROW_KEY));
+    }
 
-static boolean hasReference(Node root, Predicate<Expression.ColumnReference> matches) {
-boolean[] found = new boolean[1]; Trees.walk(root,
+    static boolean hasReference(Node root, Predicate<Expression.ColumnReference> matches) {
+        boolean[] found = new boolean[1];
+        Trees.walk(
+                root,
                 node ->
                         found[0] |=
                                 node instanceof Expression.ColumnReference column
@@ -102,7 +106,12 @@ boolean[] found = new boolean[1]; Trees.walk(root,
         int slot = 0;
         for (RelationColumn column : relation.columns()) {
             if (column.notNull()) {
-                return new Scope.Column(name, ifPresent(new Expr.ColumnRef(slot, column.type()), value), 0, 0, alias);
+                return new Scope.Column(
+                        name,
+                        ifPresent(new Expr.ColumnRef(slot, column.type()), value),
+                        0,
+                        0,
+                        alias);
             }
             slot++;
         }
@@ -110,10 +119,13 @@ boolean[] found = new boolean[1]; Trees.walk(root,
     }
 
     /// The value, or NULL where the marker is NULL.
-public static Expr ifPresent(Expr marker, Expr value) {
-return new Expr.Case(List.of(new Expr.IsNull(marker, true), value, Expr.Constant.nullOf(value.type())), value.type()); }
+    public static Expr ifPresent(Expr marker, Expr value) {
+        return new Expr.Case(
+                List.of(new Expr.IsNull(marker, true), value, Expr.Constant.nullOf(value.type())),
+                value.type());
+    }
 
-/// Whether a column of [#of] is NULL where an outer join found no row.
+    /// Whether a column of [#of] is NULL where an outer join found no row.
     public static boolean tellsAbsence(Scope.Column column) {
         return isRowKey(column)
                 || (column.expr() instanceof Expr.Case value

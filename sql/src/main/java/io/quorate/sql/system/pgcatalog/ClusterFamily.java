@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.SystemView.OpenCursor;
 import io.quorate.sql.catalog.SystemView.PreparedStatement;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.parse.PasswordText;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
@@ -156,7 +157,9 @@ public final class ClusterFamily {
 
     private static void sessions(SystemContext context, RowSet rows) {
         Principal reader = Principal.of(context);
-        Map<Integer, String> lockWaits = LockFamily.waits(context.locks().get());
+        LockListing locks = context.locks().get();
+        Map<Integer, String> lockWaits = LockFamily.waits(locks);
+        Map<Integer, Long> xids = LockFamily.xids(locks);
         for (SessionActivity session : context.sessions().get()) {
             RoleDescriptor user = RoleDirectory.find(reader.schema(), session.user());
             DatabaseDescriptor database = context.schema().catalog().database(session.database());
@@ -167,6 +170,7 @@ public final class ClusterFamily {
                             .set("pid", session.processId())
                             .set("usesysid", user == null ? null : (Long) user.oid())
                             .set("usename", session.user())
+                            .set("backend_xid", xids.get(session.processId()))
                             .set("application_name", session.application());
             if (!reader.mayObserve(session.user())) {
                 row.set("query", "<insufficient privilege>");

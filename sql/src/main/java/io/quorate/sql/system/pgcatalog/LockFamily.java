@@ -7,6 +7,7 @@ import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.Types;
 import io.quorate.tso.api.Timestamp;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +37,17 @@ public final class LockFamily {
                 .filter(running -> !running.waitsFor().isEmpty())
                 .forEach(running -> waits.put(running.session(), "transactionid"));
         return waits;
+    }
+
+    /// The `xid` of each session that has begun a transaction, by process id.
+    static Map<Integer, Long> xids(LockListing listing) {
+        Map<Integer, Long> xids = new HashMap<>();
+        for (LockListing.Running running : listing.transactions()) {
+            if (!running.start().equals(Timestamp.ZERO)) {
+                xids.put(running.session(), Types.xid(running.start().value()));
+            }
+        }
+        return xids;
     }
 
     private static String typeOf(LockTag tag) {
@@ -103,9 +115,7 @@ public final class LockFamily {
         }
     }
 
-    /// An `xid` is the low half of `pg_current_xact_id()`.
     private static void describe(Timestamp transaction, RowSet.Row row) {
-        row.set("locktype", "transactionid")
-                .set("transactionid", Integer.toUnsignedLong((int) transaction.value()));
+        row.set("locktype", "transactionid").set("transactionid", Types.xid(transaction.value()));
     }
 }

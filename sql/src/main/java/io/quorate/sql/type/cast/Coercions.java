@@ -14,6 +14,7 @@ import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.Types;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.datetime.ZonedTime;
@@ -175,7 +176,7 @@ final class Coercions {
                             ? pure(value -> BitStrings.toInteger((BitString) value, target))
                             : IDENTITY;
             case MONEY -> pure(value -> Numeric.of(BigDecimal.valueOf((Long) value, 2)));
-            case UNSIGNED8 -> pure(value -> (Long) value & OID_MAX);
+            case UNSIGNED8 -> pure(value -> Types.xid((Long) value));
             case TIMETZ -> pure(value -> ((ZonedTime) value).micros());
             case VECTOR -> pure(value -> ((SqlArray) value));
             case JSONB -> ofJson(target);

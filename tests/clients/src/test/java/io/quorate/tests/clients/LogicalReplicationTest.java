@@ -40,6 +40,37 @@ class LogicalReplicationTest {
     }
 
     @Test
+    void aTransactionHasTheSameXidEverywhere() throws SQLException {
+        try (Connection writer = open()) {
+            Rows.execute(
+                    writer,
+                    "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t",
+                    "INSERT INTO t VALUES (1)",
+                    "SELECT pg_create_logical_replication_slot('ids', 'pgoutput')",
+                    "BEGIN");
+            String xid =
+                    Rows.query(
+                                    writer,
+                                    "INSERT INTO t VALUES (1) ON CONFLICT (id) DO UPDATE SET id = 1 RETURNING xmax::text::int")
+                            .getFirst();
+            assertThat(
+                            Rows.query(
+                                    writer,
+                                    "SELECT pg_current_xact_id()::xid, backend_xid, transactionid FROM pg_stat_activity JOIN pg_locks USING (pid)"
+                                            + " WHERE pid = pg_backend_pid() AND locktype = 'transactionid'"))
+                    .containsExactly(String.join("|", xid, xid, xid));
+            Rows.execute(writer, "COMMIT");
+            // The last four bytes of Begin.
+            assertThat(
+                            Rows.query(
+                                    writer,
+                                    "SELECT xid, encode(substr(data, 18), 'hex') FROM pg_logical_slot_peek_binary_changes("
+                                            + "'ids', NULL, NULL, 'proto_version', '1', 'publication_names', 'p') LIMIT 1"))
+                    .containsExactly("%s|%08x".formatted(xid, Integer.parseInt(xid)));
+        }
+    }
+
+    @Test
     void aSlotContinuesItsSnapshotAndRepeatsOnlyWhatWasNotConfirmed() throws SQLException {
         try (Connection writer = open();
                 Connection first = replicate(1, "quorate");
