@@ -90,6 +90,13 @@ public record Callee(
                 : null;
     }
 
+    /// The domains that the call of a user's routine gives to its parameters; empty for other calls.
+    public List<Long> domains() {
+        return implementation instanceof RoutineImplementation routine
+                ? routine.signature().domains()
+                : List.of();
+    }
+
     /// Whether it is the operator with this symbol.
     public boolean isOperator(String symbol) {
         return operator != null && operator.symbol().equals(symbol);
@@ -102,6 +109,7 @@ public record Callee(
                 && argumentTypes.equals(that.argumentTypes)
                 && resultType.equals(that.resultType)
                 && Objects.equals(collation(), that.collation())
+                && domains().equals(that.domains())
                 && Objects.equals(
                         operator == null ? null : operator.symbol(),
                         that.operator == null ? null : that.operator.symbol());

@@ -80,6 +80,10 @@ public record DeclaredType(
         return new DeclaredType(0, List.copyOf(fields), Derivation.DEFAULT);
     }
 
+    public DeclaredType withDomain(long newDomain) {
+        return new DeclaredType(newDomain, fields, collation, hidesLocale);
+    }
+
     public DeclaredType withCollation(Derivation derivation) {
         return derivation.equals(collation)
                 ? this

@@ -63,6 +63,10 @@ public final class ProcedureCall {
         columns.set(
                 RESULT,
                 columns.get(RESULT).withDeclared(DeclaredType.of(0, call.callee().collation())));
+        for (int i = ARGUMENTS; i < columns.size(); i++) {
+            long domain = call.callee().domains().get(i - ARGUMENTS);
+            columns.set(i, columns.get(i).withDeclared(DeclaredType.of(domain, null)));
+        }
         return new BoundStatement.BoundQuery(
                 new Rel.Values(types, List.of(row)),
                 List.copyOf(columns),

@@ -1,6 +1,6 @@
 package io.quorate.sql.routine;
 
-import io.quorate.sql.catalog.DeclaredDomains;
+import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
@@ -41,6 +41,7 @@ public final class TypedRoutine {
         boolean isRowOfOutputs =
                 descriptor.outputs().size() > 1
                         || descriptor.kind() == RoutineDescriptor.Kind.PROCEDURE;
+        PolymorphicDomains domains = PolymorphicDomains.of(descriptor, types, schema);
         int input = 0;
         int output = 0;
         for (RoutineDescriptor.Parameter parameter : descriptor.parameters()) {
@@ -53,10 +54,11 @@ public final class TypedRoutine {
                     new Parameter(
                             parameter.name(),
                             parameter.mode(),
-                            typeOf(parameter.typeOid(), type, schema).under(collation)));
+                            typeOf(domains.ofDeclared(parameter.typeOid()), type, schema)
+                                    .under(collation)));
         }
         inputs = parameters.stream().filter(each -> each.mode().isInput()).toList();
-        result = typeOf(descriptor.typeOid(), resultType, schema);
+        result = typeOf(domains.ofDeclared(descriptor.typeOid()), resultType, schema);
     }
 
     /// With the types as they are declared.
@@ -71,8 +73,7 @@ public final class TypedRoutine {
                 searchPath);
     }
 
-    private static BodyType typeOf(long declared, SqlType actual, Schema schema) {
-        long domain = DeclaredDomains.oidOf(declared, schema);
+    private static BodyType typeOf(long domain, SqlType actual, Schema schema) {
         return BodyType.of(domain == 0 ? actual : RoutineTypes.of(domain, schema), domain, schema);
     }
 

@@ -28,6 +28,8 @@ import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedRoutine;
 import io.quorate.sql.function.ResolvedWindow;
+import io.quorate.sql.function.Routine;
+import io.quorate.sql.function.Windowed;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.Expression;
@@ -149,6 +151,19 @@ final class CallBinder implements Subexpressions {
                                 position);
         if (expressions.place() == Place.CALL) {
             throw RoutineCalls.notProcedure(call, written);
+        }
+        Routine called =
+                switch (routine) {
+                    case ResolvedFunction function -> function.function();
+                    case Windowed windowed -> windowed.function();
+                    case ResolvedRoutine.TypeConversion _ -> null;
+                };
+        if (called != null && called.resultType().isPolymorphic() && written.names().isEmpty()) {
+            List<Expression> values =
+                    call.arguments().stream().map(Expression.Argument::value).toList();
+            coerced =
+                    new Domains(expressions.binding())
+                            .declareResult(call, called, values, arguments, coerced);
         }
         return resolved(call, routine, coerced);
     }

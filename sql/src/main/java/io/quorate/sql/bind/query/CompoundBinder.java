@@ -215,6 +215,7 @@ final class CompoundBinder {
                                     + " ARRAY[]::integer[].");
         }
         List<Expr> elements = common(array.elements(), "ARRAY");
+        new Domains(expressions.binding()).declareArray(array, array.elements());
         SqlType element = typeOf(elements);
         SqlType type = element.isArray() ? element : SqlType.arrayOf(element);
         if (type == null) {
@@ -236,6 +237,7 @@ final class CompoundBinder {
                 query,
                 binding.declaredType(query.query())
                         .withoutStructure(element, binding.context().schema()));
+        new Domains(binding).declareArray(query, List.of(query.query()));
         SqlType plain = element.withTypmod(-1);
         SqlType type = plain.kind() == TypeKind.ARRAY ? plain : SqlType.arrayOf(plain);
         if (type == null) {

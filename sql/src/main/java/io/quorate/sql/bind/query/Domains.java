@@ -6,7 +6,9 @@ import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.DomainValue.PartCheck;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.DeclaredParameters;
@@ -17,8 +19,10 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.function.Routine;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
@@ -63,6 +67,49 @@ public final class Domains {
                     default -> written;
                 };
         return checked(call, binding.declaredType(base).domain());
+    }
+
+    /// Declares an array to be of the domain that all its elements have.
+    void declareArray(Expression array, List<? extends Node> elements) {
+        long domain = binding.declaredType(elements.getFirst()).domain();
+        if (domain != 0
+                && elements.stream()
+                        .allMatch(each -> binding.declaredType(each).domain() == domain)) {
+            declare(array, PolymorphicDomains.arrayOf(domain, binding.context().schema()));
+        }
+    }
+
+    /// Declares the polymorphic result of a built-in function or operator to be of its arguments' domain.
+    ///
+    /// @param given the arguments before they were coerced
+    /// @return the coerced arguments, with untyped literals checked against that domain
+    List<Expr> declareResult(
+            Expression call,
+            Routine routine,
+            List<Expression> written,
+            List<Expr> given,
+            List<Expr> coerced) {
+        List<SqlType> parameters = routine.argumentTypes();
+        int count = Math.min(written.size(), parameters.size());
+        PolymorphicDomains domains = new PolymorphicDomains(binding.context().schema());
+        for (int i = 0; i < count; i++) {
+            if (!Coercer.isUnknown(given.get(i))) {
+                domains.add(parameters.get(i), binding.declaredType(written.get(i)).domain());
+            }
+        }
+        declare(call, domains.of(routine.resultType()));
+        List<Expr> arguments = new ArrayList<>(coerced);
+        for (int i = 0; i < count; i++) {
+            long domain = domains.of(parameters.get(i));
+            if (domain != 0 && Coercer.isUnknown(given.get(i))) {
+                arguments.set(i, checked(coerced.get(i), domain));
+            }
+        }
+        return arguments;
+    }
+
+    private void declare(Expression expression, long domain) {
+        binding.declare(expression, binding.declaredType(expression).withDomain(domain));
     }
 
     /// The query that fails if a domain refuses one of the statement's parameters.

@@ -1,6 +1,5 @@
 package io.quorate.sql.bind.query;
 
-import io.quorate.sql.bind.resolve.RowKeyComparisons;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
@@ -11,6 +10,7 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.OperatorBinder;
+import io.quorate.sql.bind.resolve.RowKeyComparisons;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.resolve.UntypedMatch;
 import io.quorate.sql.bind.scope.Binding;
@@ -21,6 +21,7 @@ import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
@@ -117,8 +118,10 @@ public final class ExpressionBinder {
                 };
         binding.record(found -> found.bound(expression, bound));
         Expr finished = CollationBinder.finished(expression, bound, binding);
-        if (binding.exposesRowKeys()) { finished = RowKeyComparisons.checked(finished, binding); }
-return Domains.fillsRow(bound)
+        if (binding.exposesRowKeys()) {
+            finished = RowKeyComparisons.checked(finished, binding);
+        }
+        return Domains.fillsRow(bound)
                 ? new Domains(binding).filled(expression, finished)
                 : finished;
     }
@@ -253,8 +256,21 @@ return Domains.fillsRow(bound)
                             .closed(() -> bindAll(List.of(binary.left(), binary.right())));
             return UntypedMatch.bind(binary, operands.getFirst(), operands.getLast(), binding);
         }
-        return operators.infix(
-                binary.operator(), bind(binary.left()), bind(binary.right()), binary.position());
+        Expr left = bind(binary.left());
+        Expr right = bind(binary.right());
+        Expr bound = operators.infix(binary.operator(), left, right, binary.position());
+        SqlOperator operator = ((Expr.Call) bound).callee().operator();
+        if (operator != null && operator.function().resultType().isPolymorphic()) {
+            return bound.withChildren(
+                    new Domains(binding)
+                            .declareResult(
+                                    binary,
+                                    operator.function(),
+                                    List.of(binary.left(), binary.right()),
+                                    List.of(left, right),
+                                    bound.children()));
+        }
+        return bound;
     }
 
     private Expr cast(Expression.Cast cast) {
@@ -393,10 +409,13 @@ return Domains.fillsRow(bound)
             expr = new Expr.Correlated(reference.index(), reference.type());
             binding.place(expr, column.display(), position);
         }
-if (column.number() == SystemColumns.ROW_KEY_NUMBER) { binding.noteRowKey(expr); }
-return expr; }
+        if (column.number() == SystemColumns.ROW_KEY_NUMBER) {
+            binding.noteRowKey(expr);
+        }
+        return expr;
+    }
 
-private QuorateException undefined(List<String> parts, int position) {
+    private QuorateException undefined(List<String> parts, int position) {
         if (parts.size() == 1) {
             return Errors.error(
                     ErrorCode.UNDEFINED_COLUMN,

@@ -100,7 +100,8 @@ final class FunctionTableBinder {
             values.add(row);
             DeclaredType declared =
                     binding.declaredType(function.call())
-                            .withoutStructure(call.type(), binding.context().schema());
+                            .withoutStructure(call.type(), binding.context().schema())
+                            .withDomain(binding.declaredType(function.call()).domain());
             columns.add(
                     OutputColumn.computed(resultName(call, name), call.type())
                             .withDeclared(declared));

@@ -4,11 +4,13 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.Accessor;
@@ -250,7 +252,14 @@ final class RowBinder {
                 value =
                         new SubscriptBinder(expressions, coercer)
                                 .bind(value, rest.subList(0, steps), indirection.base().position());
-                declared = declared.withoutStructure(value.type(), binding.context().schema());
+                Schema schema = binding.context().schema();
+                long element = PolymorphicDomains.elementOf(declared.domain(), schema);
+                declared =
+                        declared.withoutStructure(value.type(), schema)
+                                .withDomain(
+                                        value.type().isArray()
+                                                ? PolymorphicDomains.arrayOf(element, schema)
+                                                : element);
             }
             rest = rest.subList(steps, rest.size());
         }

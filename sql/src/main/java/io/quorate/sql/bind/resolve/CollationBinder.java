@@ -154,10 +154,11 @@ public final class CollationBinder {
         return bound;
     }
 
-    /// Notes the fields of a `record` if any has a collation.
+    /// Notes the fields of a `record` if any has a collation or a domain.
     public static void declareFields(Node written, List<OutputColumn> fields, Binding binding) {
         DeclaredType record = DeclaredType.ofRecord(fields);
-        if (record.hasCollations()) {
+        if (record.hasCollations()
+                || fields.stream().anyMatch(field -> field.declared().domain() != 0)) {
             binding.declare(written, record);
         }
     }

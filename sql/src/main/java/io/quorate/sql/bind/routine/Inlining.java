@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
@@ -17,6 +18,7 @@ import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.function.RoutineImplementation;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.parse.ParsedStatement;
 import io.quorate.sql.parse.ast.Expression;
@@ -90,7 +92,10 @@ public final class Inlining {
                 && attributes.settings().isEmpty()
                 && call.type().kind() != TypeKind.RECORD
                 && call.type().kind() != TypeKind.VOID
-                && DeclaredDomains.oidOf(routine.typeOid(), schema) == 0
+                && call.callee().implementation() instanceof RoutineImplementation called
+                && PolymorphicDomains.of(routine, called.signature(), schema)
+                                .ofDeclared(routine.typeOid())
+                        == 0
                 && caller.resolution() == null
                 && caller.inlined().size() < DEPTH_MAX
                 && !caller.inlined().contains(routine.oid())
@@ -152,7 +157,7 @@ public final class Inlining {
             Expr value = new Expr.ColumnRef(i, call.callee().argumentTypes().get(i));
             DeclaredType declared =
                     DeclaredType.of(
-                            0,
+                            call.callee().domains().get(i),
                             routine.takesCollationOfCall() && Collation.appliesTo(value.type())
                                     ? call.callee().collation()
                                     : DeclaredDomains.collationOf(inputs.get(i).typeOid(), schema));

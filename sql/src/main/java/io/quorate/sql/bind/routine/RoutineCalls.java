@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.PolymorphicDomains;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.CollationBinder;
 import io.quorate.sql.bind.resolve.Derivations;
@@ -284,14 +285,17 @@ public final class RoutineCalls {
                 match.isExpanded() ? given : withDefaults(parameters, match, written, given);
         UnaryOperator<SqlType> actual =
                 Overloads.actualTypes(declared, arranged.stream().map(Expr::type).toList());
+        PolymorphicDomains polymorphic = polymorphicDomains(routine, match, written);
         List<Expr> values = new ArrayList<>();
         for (int i = 0; i < arranged.size(); i++) {
-            values.add(
+            Expr value =
                     coercer.to(
                             arranged.get(i),
                             actual.apply(declared.get(i)),
                             CastContext.ASSIGNMENT,
-                            call.position()));
+                            call.position());
+            long taken = Coercer.isUnknown(arranged.get(i)) ? polymorphic.of(declared.get(i)) : 0;
+            values.add(taken == 0 ? value : expressions.checked(value, taken));
         }
         List<SqlType> types = new ArrayList<>();
         List<Expr> arguments = new ArrayList<>();
@@ -328,8 +332,9 @@ public final class RoutineCalls {
                 new Signature(
                         List.copyOf(types),
                         RoutineTypes.result(routine, schema, actual).withTypmod(-1),
-                        collationOf(domains));
-        long domain = DeclaredDomains.oidOf(routine.typeOid(), schema);
+                        collationOf(domains),
+                        routine.inputTypes().stream().map(polymorphic::ofDeclared).toList());
+        long domain = polymorphic.ofDeclared(routine.typeOid());
         if (domain != 0) {
             boolean derives = types.stream().anyMatch(Collation::appliesTo);
             binding.declare(
@@ -350,6 +355,20 @@ public final class RoutineCalls {
                 arguments);
     }
 
+    /// The steps of an aggregate work on base types, so it gets no domains.
+    private PolymorphicDomains polymorphicDomains(
+            RoutineDescriptor routine, Overloads.Match match, WrittenArguments written) {
+        PolymorphicDomains found = new PolymorphicDomains(schema);
+        for (int i = 0; routine.kind() != Kind.AGGREGATE && i < call.arguments().size(); i++) {
+            if (!written.types().get(i).sameTypeAs(SqlType.UNKNOWN)) {
+                found.add(
+                        match.types().get(i),
+                        binding.declaredType(call.arguments().get(i).value()).domain());
+            }
+        }
+        return found;
+    }
+
     /// Only the body knows the fields, and only when it runs.
     private DeclaredType anonymousResult(RoutineDescriptor routine, List<Expr> given) {
         boolean takesLocale =
@@ -366,6 +385,7 @@ public final class RoutineCalls {
     private List<OutputColumn> outputs(
             RoutineDescriptor routine, Signature signature, List<Expr> given) {
         List<Parameter> parameters = routine.outputs();
+        PolymorphicDomains domains = PolymorphicDomains.of(routine, signature, schema);
         List<OutputColumn> outputs = new ArrayList<>();
         for (SqlType.Field field : signature.resultType().fields()) {
             long declared = parameters.get(outputs.size()).typeOid();
@@ -379,7 +399,8 @@ public final class RoutineCalls {
                             .withDeclared(
                                     DeclaredType.isAnonymous(field.type())
                                             ? anonymousResult(routine, given)
-                                            : DeclaredType.of(0, collation)));
+                                            : DeclaredType.of(
+                                                    domains.ofDeclared(declared), collation)));
         }
         return outputs;
     }
@@ -429,7 +450,8 @@ public final class RoutineCalls {
     static ResolvedFunction function(RoutineDescriptor routine, Signature signature) {
         boolean isStrict = routine.attributes().isStrict();
         Implementation implementation =
-                new RoutineImplementation((int) routine.oid(), signature, isStrict, routine.attributes().cost());
+                new RoutineImplementation(
+                        (int) routine.oid(), signature, isStrict, routine.attributes().cost());
         SqlFunction function =
                 new SqlFunction(
                         (int) routine.oid(),
@@ -462,7 +484,8 @@ public final class RoutineCalls {
                                 new Signature(
                                         call.callee().argumentTypes(),
                                         RoutineTypes.record(fields),
-                                        call.callee().collation()))),
+                                        call.callee().collation(),
+                                        call.callee().domains()))),
                 call.children());
     }
 }

@@ -86,7 +86,11 @@ final class CallStatements {
                                 .map(OutputColumn::type)
                                 .toList(),
                         columns.get(ProcedureCall.RESULT).type(),
-                        columns.get(ProcedureCall.RESULT).declared().collation().result());
+                        columns.get(ProcedureCall.RESULT).declared().collation().result(),
+                        columns.stream()
+                                .skip(ProcedureCall.ARGUMENTS)
+                                .map(column -> column.declared().domain())
+                                .toList());
         // The variables of a calling routine are not those of the procedure.
         Object result =
                 planner.withVariables(
