@@ -56,6 +56,17 @@ record ConstraintReads(TransactionParts parts, RowLocking locking, TransactionRe
         }
     }
 
+    void awaitWriters(List<ByteSlice> keys) {
+        List<ByteSlice> open =
+                keys.stream()
+                        .filter(key ->
+                                !parts.buffer().has(key) && !locking.covers(key, RowLock.SHARE))
+                        .toList();
+        if (!open.isEmpty()) {
+            parts.locks().awaitWriters(open, parts.snapshots().timestamp());
+        }
+    }
+
     void requireVisible(ByteSlice key) {
         if (parts.options().isolation() != Isolation.READ_COMMITTED
                 && !parts.buffer().has(key)

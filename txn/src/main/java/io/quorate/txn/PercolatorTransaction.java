@@ -25,6 +25,7 @@ import io.quorate.txn.internal.InsertChecks;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import io.quorate.txn.internal.LockChecks;
+import io.quorate.txn.internal.UpsertLocks;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.ReadSet;
 import java.util.ArrayList;
@@ -490,6 +491,16 @@ final class PercolatorTransaction
     @Override
     public void requireVisible(ByteSlice key) {
         new ConstraintReads(parts, locking, reads).requireVisible(key);
+    }
+
+    @Override
+    public void awaitWriters(List<ByteSlice> keys) {
+        new ConstraintReads(parts, locking, reads).awaitWriters(keys);
+    }
+
+    @Override
+    public UpsertLocks upsertLocks(boolean updates) {
+        return new UpsertLocking(parts, locking, updates);
     }
 
     // Writing.

@@ -71,6 +71,7 @@ final class RootFork implements LeafTransactions.Fork {
                                 latestLocks(),
                                 writes)
                         .encode();
+        root.locks().setHasLeaves(true);
     }
 
     private List<Write> latestWrites() {
@@ -216,6 +217,7 @@ final class RootFork implements LeafTransactions.Fork {
 
     @Override
     public void close() {
+        root.locks().setHasLeaves(false);
         Timestamp start = drawnStart;
         if (start != null) {
             services.locker().giveBackUnheld(table, start);

@@ -18,12 +18,10 @@ import io.quorate.txn.read.LockedRows;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +44,8 @@ final class RowLocking {
     private final TransactionReads reads;
 
     /// The locks that the running statement has yet to take: on what it inserted, and where it changed a key.
-    private SortedMap<ByteSlice, RowLock> deferred = new TreeMap<>();
+    /// They are in the order of the writes.
+    private Map<ByteSlice, RowLock> deferred = new LinkedHashMap<>();
 
     RowLocking(
             Services services,
@@ -95,23 +94,13 @@ final class RowLocking {
 
     BitSet lockInOrder(List<ByteSlice> keys, RowLock mode) {
         BitSet present = new BitSet();
-        int start = 0;
-        while (start < keys.size()) {
-            int end = start + 1;
-            while (end < keys.size()
-                    && (!isPessimistic() || shareRequest(keys.get(end - 1), keys.get(end)))) {
-                end++;
-            }
-            for (LockedRow row : lock(keys.subList(start, end), mode, WaitPolicy.WAIT, true)) {
-                present.set(start++, row.value() != null);
+        int position = 0;
+        for (List<ByteSlice> run : isPessimistic() ? locks.ascendingRuns(keys) : List.of(keys)) {
+            for (LockedRow row : lock(run, mode, WaitPolicy.WAIT, true)) {
+                present.set(position++, row.value() != null);
             }
         }
         return present;
-    }
-
-    /// A request takes keys in ascending order, all with the same lock to upgrade.
-    private boolean shareRequest(ByteSlice key, ByteSlice next) {
-        return key.compareTo(next) < 0 && Objects.equals(locks.held(key), locks.held(next));
     }
 
     private List<LockedRow> lock(
@@ -268,24 +257,38 @@ final class RowLocking {
 
     /// Takes the deferred locks, the keys of a region in one request.
     void takeDeferred() {
-        if (deferred.isEmpty()) {
-            return;
+        if (!deferred.isEmpty()) {
+            takeInOrder(List.copyOf(deferred.keySet()));
+            deferred.clear();
         }
+    }
+
+    /// Halves the keys until the one to wait for is alone.
+    private void takeInOrder(List<ByteSlice> keys) {
+        if (keys.size() == 1) {
+            takeAtOnce(keys);
+        } else if (!locks.withoutWaiting(() -> takeAtOnce(keys))) {
+            takeInOrder(keys.subList(0, keys.size() / 2));
+            takeInOrder(keys.subList(keys.size() / 2, keys.size()));
+        }
+    }
+
+    private void takeAtOnce(List<ByteSlice> keys) {
+        List<ByteSlice> sorted = keys.stream().sorted().toList();
         for (RowLock mode : List.of(RowLock.NO_KEY_UPDATE, RowLock.UPDATE)) {
             List<ByteSlice> absent = new ArrayList<>();
             List<ByteSlice> others = new ArrayList<>();
-            deferred.forEach((key, wanted) -> {
-                if (wanted == mode && !covers(key, mode)) {
+            for (ByteSlice key : sorted) {
+                if (deferred.get(key) == mode && !covers(key, mode)) {
                     (buffer.mustNotExist(key) ? absent : others).add(key);
                 }
-            });
+            }
             takeAbsent(absent, mode);
             if (!others.isEmpty()) {
                 locks.takeKeys(
                         others, new HeldLock(mode, snapshots.timestamp()), WaitPolicy.WAIT, null);
             }
         }
-        deferred.clear();
     }
 
     /// The writes that needed the deferred locks are rolled back.
@@ -298,8 +301,8 @@ final class RowLocking {
         if (deferred.isEmpty()) {
             return this::discardDeferred;
         }
-        SortedMap<ByteSlice, RowLock> suspended = deferred;
-        deferred = new TreeMap<>();
+        Map<ByteSlice, RowLock> suspended = deferred;
+        deferred = new LinkedHashMap<>();
         return () -> deferred = suspended;
     }
 }

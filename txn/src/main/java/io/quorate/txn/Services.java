@@ -9,6 +9,7 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.commit.Committer;
 import io.quorate.txn.lock.KeepAlive;
+import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.PessimisticLocker;
 
@@ -20,6 +21,7 @@ record Services(
         LockResolver resolver,
         PessimisticLocker locker,
         KeepAlive keepAlive,
+        LockHolders holders,
         Committer committer,
         RunningTransactions running,
         WriteMemory memory,

@@ -94,6 +94,7 @@ final class TransactionEnd {
                         throw new OutcomeToken(plan.start(), plan.primary()).unknown(why);
             };
         } finally {
+            locks.unregister();
             buffer.release();
             reads.release();
             lifetime.releaseHolds();
@@ -103,6 +104,7 @@ final class TransactionEnd {
     void rollback() {
         if (!lifetime.hasEnded()) {
             lifetime.end();
+            locks.unregister();
             buffer.release();
             if (lifetime.hasStarted()) {
                 locks.giveBackAll(lifetime.start());

@@ -16,6 +16,7 @@ import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.LockLog;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockRequest;
 import io.quorate.txn.lock.LockRequest.OnNewer;
 import io.quorate.txn.lock.LockTable;
@@ -26,9 +27,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -54,6 +57,15 @@ final class TransactionLocks {
 
     private boolean isTimeoutFixed;
     private @Nullable Timestamp parentStart;
+
+    /// Whether [#withoutWaiting] runs.
+    private boolean isTentative;
+
+    /// Under which [LockHolders] knows the transaction; null before its first lock.
+    private @Nullable Timestamp registeredStart;
+
+    /// Whether leaves may have writes that the buffer lacks. Read by other threads.
+    private volatile boolean hasLeaves;
 
     /// The locks up to here stay until the transaction ends.
     private Mark kept = new Mark(0, 0, 0);
@@ -122,6 +134,26 @@ final class TransactionLocks {
         taken.forEach(entry -> buffer.countLock(entry.key()));
         taken.forEach(entry -> table.add(List.of(entry.key()), primary, entry.lock()));
         services.keepAlive().watch(age.get(), primary);
+        register();
+    }
+
+    void setHasLeaves(boolean areRunning) {
+        hasLeaves = areRunning;
+    }
+
+    private void register() {
+        if (registeredStart == null && !table.isBorrowed()) {
+            registeredStart = age.get().start();
+            services.holders()
+                    .register(registeredStart, key -> hasLeaves || buffer.hasConcurrently(key));
+        }
+    }
+
+    /// At the end of the transaction.
+    void unregister() {
+        if (registeredStart != null) {
+            services.holders().unregister(registeredStart);
+        }
     }
 
     List<LockLog.Entry> notedBefore(Mark mark) {
@@ -196,7 +228,7 @@ final class TransactionLocks {
     ///
     /// A row that is gone is not locked. It may have moved, and a writer that moves it back would deadlock with the next run.
     ///
-    /// @param inOrder see [LockRequest]
+    /// @param inOrder whether no key is locked before the earlier ones, not even for a moment
     SortedMap<ByteSlice, LockedRow> takeRows(
             Collection<ByteSlice> keys, HeldLock wanted, WaitPolicy wait, boolean inOrder) {
         return take(keys, wanted, OnNewer.LOCK_EVERY_ROW, wait, inOrder, null);
@@ -223,23 +255,82 @@ final class TransactionLocks {
         keys.forEach(buffer::countLock);
         SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
         OnNewer onNewer = !rerunHelps ? OnNewer.FAIL : runs.isRerun() ? onRerun : OnNewer.LOCK_ROWS;
-        byLock(keys)
-                .forEach((weaker, some) -> {
+        BiConsumer<List<ByteSlice>, Boolean> request =
+                (some, isOrdered) -> {
                     PessimisticLocker.Result result =
                             send(
                                     some,
                                     wanted,
-                                    weaker.orElse(null),
+                                    table.get(some.getFirst()),
                                     onNewer,
                                     wait,
-                                    inOrder,
+                                    isOrdered,
                                     duplicate);
                     runs.locked(result);
                     if (!result.metNewer()) {
                         rows.putAll(result.rows());
                     }
-                });
+                };
+        Runnable atOnce = () -> byLock(keys).values().forEach(some -> request.accept(some, false));
+        if (wait != WaitPolicy.WAIT || isTentative) {
+            atOnce.run();
+        } else if (inOrder || keys.size() == 1 || !withoutWaiting(atOnce)) {
+            rows.clear();
+            ascendingRuns(keys).forEach(some -> request.accept(some, true));
+        }
         return rows;
+    }
+
+    /// Runs work that takes locks in any order. If one would have to wait, all of them are released and the result is false:
+    /// the caller then takes them in order, so that it never waits while it holds a later one.
+    boolean withoutWaiting(Runnable work) {
+        Mark before = mark();
+        isTentative = true;
+        try {
+            work.run();
+            return true;
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.LOCK_NOT_AVAILABLE) {
+                throw error;
+            }
+            releaseSince(before);
+            return false;
+        } finally {
+            isTentative = false;
+        }
+    }
+
+    /// Releases locks that nothing relies on yet. A leaf cannot tell them from its root's, and leaves the statement to that.
+    void releaseSince(Mark mark) {
+        if (table.mark() == mark.held()) {
+            buffer.uncountLocks(mark.bytes());
+        } else if (table.isBorrowed()) {
+            throw new QuorateException(
+                    ErrorCode.LOCK_NOT_AVAILABLE, "a forwarded statement cannot release row locks");
+        } else {
+            rollbackTo(mark, age.get().start(), _ -> {});
+        }
+    }
+
+    /// Waits for the transactions that have changed rows, given in order, and takes no lock. Throws if a row is gone.
+    void awaitWriters(List<ByteSlice> keys, Timestamp snapshot) {
+        Runnable probe =
+                () -> {
+                    if (send(
+                                    keys,
+                                    new HeldLock(RowLock.SHARE, snapshot),
+                                    null,
+                                    OnNewer.PROBE,
+                                    WaitPolicy.WAIT,
+                                    !isTentative,
+                                    null)
+                            .metNewer()) {
+                        throw Conflicts.newerRow(rerunHelps);
+                    }
+                };
+        if (isTentative || keys.size() == 1 || !withoutWaiting(probe)) {
+            probe.run();
+        }
     }
 
     /// Locks keys in their order, also those that have a newer conflicting commit. Returns whether any has one.
@@ -266,7 +357,7 @@ final class TransactionLocks {
     @Nullable ByteSlice takeNewest(ByteSlice key, HeldLock least) {
         buffer.countLock(key);
         return Check.present(
-                        send(List.of(key), least, null, OnNewer.READ, WaitPolicy.WAIT, false, null)
+                        send(List.of(key), least, null, OnNewer.READ, WaitPolicy.WAIT, true, null)
                                 .rows()
                                 .get(key),
                         "the asked key has a row")
@@ -342,6 +433,22 @@ final class TransactionLocks {
         }
     }
 
+    /// Divides keys, in their order, into those that one request can take: ascending, and with the same lock to upgrade.
+    List<List<ByteSlice>> ascendingRuns(Collection<ByteSlice> keys) {
+        List<List<ByteSlice>> all = new ArrayList<>();
+        ByteSlice last = null;
+        for (ByteSlice key : keys) {
+            if (last == null
+                    || last.compareTo(key) >= 0
+                    || !Objects.equals(table.get(last), table.get(key))) {
+                all.add(new ArrayList<>());
+            }
+            all.getLast().add(key);
+            last = key;
+        }
+        return all;
+    }
+
     /// Groups keys by the lock that is held on them.
     private Map<Optional<HeldLock>, List<ByteSlice>> byLock(Collection<ByteSlice> keys) {
         Map<Optional<HeldLock>, List<ByteSlice>> groups = new LinkedHashMap<>();
@@ -360,6 +467,7 @@ final class TransactionLocks {
             WaitPolicy wait,
             boolean inOrder,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
+        register();
         TransactionAge running = age.get();
         LockRequest request =
                 new LockRequest(

@@ -1,5 +1,6 @@
 package io.quorate.txn;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.RegionClient;
@@ -26,8 +27,10 @@ import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.load.RegionLoader;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
+import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.PessimisticLocker;
+import io.quorate.txn.read.SnapshotReader;
 import io.quorate.txn.read.VersionReader;
 import java.util.List;
 import java.util.function.Predicate;
@@ -62,6 +65,14 @@ public final class Transactions implements InternalTransactionManager {
         LockResolver resolver = new LockResolver(calls, oracle);
         detector = new DetectorNode(env, detectorHost);
         KeepAlive keepAlive = new KeepAlive(calls);
+        LockHolders holders =
+                new LockHolders(
+                        env,
+                        key -> {
+                            List<@Nullable ByteSlice> newest =
+                                    SnapshotReader.newest(calls, key, oracle.lastSeen());
+                            return newest != null && newest.getFirst() != null;
+                        });
         loader = new RegionLoader(env, regions, oracle);
 
         this.services =
@@ -70,9 +81,10 @@ public final class Transactions implements InternalTransactionManager {
                         oracle,
                         calls,
                         resolver,
-                        new PessimisticLocker(calls, resolver, detector, keepAlive),
+                        new PessimisticLocker(calls, resolver, detector, keepAlive, holders),
                         keepAlive,
-                        new Committer(calls, resolver, detector, oracle, keepAlive),
+                        holders,
+                        new Committer(calls, resolver, detector, oracle, keepAlive, holders),
                         new RunningTransactions(env),
                         memory,
                         faults,
@@ -83,6 +95,12 @@ public final class Transactions implements InternalTransactionManager {
     @Override
     public LeafTransactions leaves() {
         return leaves;
+    }
+
+    /// Names all nodes that run transactions. Without them, an insert also waits for a duplicate that a transaction of
+    /// another node has only locked.
+    public void setMembers(Supplier<List<NodeId>> nodes) {
+        services.holders().setMembers(nodes);
     }
 
     /// Begins to let old versions go in the whole cluster, where the oracle's group is led. To be done on

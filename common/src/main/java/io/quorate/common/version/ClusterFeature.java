@@ -47,6 +47,7 @@ public enum ClusterFeature {
 
     CATALOG_STAMP(4, "the cluster version in the catalog"),
     COMMIT_LEVELS(4, "a synchronous_commit other than on"),
+    LOCK_HOLDER_INQUIRY(4, "a question to the holder of a row lock"),
     ;
 
     private final int since;

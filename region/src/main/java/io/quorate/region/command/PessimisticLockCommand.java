@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// A request for the newest version is not refused: its `forUpdate` is raised to what is there. Where
 /// there is no value, or only one that somebody has not committed yet, there is nothing to lock.
 ///
+/// A key that must not exist and does is reported only if no other key has an obstacle. So one request tells that no
+/// transaction is changing any of several rows.
+///
 /// A request that comes again finds its own locks and keeps the larger `forUpdate`. One that comes
 /// after the transaction ended finds the end's record; only after a mere
 /// [PessimisticRollbackCommand], which leaves no record, it may leave a lock behind: that lock never
@@ -69,6 +72,7 @@ public final class PessimisticLockCommand implements WriteCommand {
         Timestamp forUpdate = forUpdate(reader);
         boolean inMemory = reader.held().hasRoomFor(request.keys().size());
         long replyBytes = 0;
+        KeyError duplicate = null;
         for (ByteSlice key : request.keys()) {
             if (replyBytes >= REPLY_BYTES_MAX) {
                 break;
@@ -80,6 +84,10 @@ public final class PessimisticLockCommand implements WriteCommand {
                 continue;
             }
             KeyError error = obstacle(reader, locks, lock, forUpdate);
+            if (error instanceof KeyError.AlreadyExists) {
+                duplicate = duplicate == null ? error : duplicate;
+                continue;
+            }
             if (error != null) {
                 return Outcome.unchanged(Locked.refused(error));
             }
@@ -94,7 +102,9 @@ public final class PessimisticLockCommand implements WriteCommand {
                 replyBytes += value == null ? 0 : value.length();
             }
         }
-        return writes.with(new Locked(null, values, forUpdate));
+        return duplicate != null
+                ? Outcome.unchanged(Locked.refused(duplicate))
+                : writes.with(new Locked(null, values, forUpdate));
     }
 
     private Timestamp forUpdate(MvccReader reader) {

@@ -202,6 +202,7 @@ public final class QuorateNode implements AutoCloseable {
         registry.register(self);
         machine.network()
                 .serve(JoinService.JOIN, (_, request) -> JoinService.admit(registry, request));
+        transactions.setMembers(tso.meta()::currentNodes);
         sql.start();
         regions.keepTogether(sql.keyGroups());
         regions.startMerging(sql.mergePolicy());

@@ -92,6 +92,8 @@ public final class ExclusionChecker {
                     Entry found = findObstacle(index, values);
                     if (found == null) {
                         guard(List.of(values));
+                    } else {
+                        constraints.awaitWriters(List.of(found.key()));
                     }
                     return found;
                 });

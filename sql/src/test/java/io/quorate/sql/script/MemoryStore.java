@@ -6,9 +6,9 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.region.api.RowLock;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.query.WithoutLocks;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.LockMode;
@@ -16,7 +16,6 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.ConstraintTransaction;
 import io.quorate.txn.internal.NestingTransaction;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -85,8 +84,7 @@ final class MemoryStore implements TransactionManager {
         return Outcome.COMMITTED;
     }
 
-    private final class MemoryTransaction
-            implements Transaction, NestingTransaction, ConstraintTransaction {
+    private final class MemoryTransaction implements Transaction, NestingTransaction, WithoutLocks {
         private final Timestamp start;
         private final boolean isOptimistic;
         // Empty for a deleted key.
@@ -173,16 +171,6 @@ final class MemoryStore implements TransactionManager {
             } finally {
                 earlier = outer;
             }
-        }
-
-        @Override
-        public void guard(List<ByteSlice> keys, RowLock mode) {
-            // Nothing conflicts here.
-        }
-
-        @Override
-        public void requireVisible(ByteSlice key) {
-            // There are no snapshots.
         }
 
         @Override

@@ -118,8 +118,10 @@ public final class MutationBuffer {
         bytes += newBytes;
         residentBytes += sizeOf(key, resident);
         report(key);
-        int replaced = order.put(key, log.size());
-        log.add(key, resident, duplicate, floor, replaced);
+        synchronized (this) {
+            int replaced = order.put(key, log.size());
+            log.add(key, resident, duplicate, floor, replaced);
+        }
         if (spills) {
             log.markSpilled();
         }
@@ -209,6 +211,11 @@ public final class MutationBuffer {
 
     public boolean has(ByteSlice key) {
         return find(key) != WriteLog.NONE;
+    }
+
+    /// As [#has], for any thread.
+    public synchronized boolean hasConcurrently(ByteSlice key) {
+        return order.get(key) != WriteLog.NONE;
     }
 
     public boolean mustNotExist(ByteSlice key) {
@@ -384,7 +391,7 @@ public final class MutationBuffer {
     }
 
     /// Takes back everything written since the mark, which stays valid. Later marks are void.
-    public void rollbackTo(int mark) {
+    public synchronized void rollbackTo(int mark) {
         Check.that(mark >= 0 && mark <= log.size(), "a mark lies within the log: %s", mark);
         for (int write = log.size() - 1; write >= mark; write--) {
             int keyBytes = log.key(write).length();

@@ -20,6 +20,7 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.RegionCalls.Delivery;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
+import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockResolver;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class Committer {
     private final DetectorNode detector;
     private final TimestampOracle oracle;
     private final KeepAlive keepAlive;
+    private final LockHolders holders;
     private final LongAdder committed;
     private final LongAdder committedAtOnce;
     private final LongAdder committedAsync;
@@ -63,13 +65,15 @@ public final class Committer {
             LockResolver resolver,
             DetectorNode detector,
             TimestampOracle oracle,
-            KeepAlive keepAlive) {
+            KeepAlive keepAlive,
+            LockHolders holders) {
         this.calls = calls;
         this.env = calls.env();
         this.resolver = resolver;
         this.detector = detector;
         this.oracle = oracle;
         this.keepAlive = keepAlive;
+        this.holders = holders;
         this.committed = env.metrics().counter("quorate_txn_committed_total");
         this.committedAtOnce = env.metrics().counter("quorate_txn_committed_at_once_total");
         this.committedAsync = env.metrics().counter("quorate_txn_committed_async_total");
@@ -82,7 +86,7 @@ public final class Committer {
 
     /// Commits. Blocks until the outcome is known, or cannot be found out. Throws only before anything was sent.
     public CommitOutcome commit(CommitPlan plan) {
-        Prewriter prewriter = new Prewriter(calls, resolver, detector, oracle, plan);
+        Prewriter prewriter = new Prewriter(calls, resolver, detector, holders, oracle, plan);
         CommitDriver driver =
                 new CommitDriver(
                         calls,

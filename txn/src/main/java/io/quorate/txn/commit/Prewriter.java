@@ -17,6 +17,7 @@ import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
+import io.quorate.txn.lock.LockHolders;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.LockWait;
 import io.quorate.txn.lock.Resolution;
@@ -36,6 +37,7 @@ final class Prewriter {
     private final RegionCalls calls;
     private final LockResolver resolver;
     private final DetectorNode detector;
+    private final LockHolders holders;
     private final TimestampOracle oracle;
     private final CommitPlan plan;
 
@@ -46,12 +48,14 @@ final class Prewriter {
             RegionCalls calls,
             LockResolver resolver,
             DetectorNode detector,
+            LockHolders holders,
             TimestampOracle oracle,
             CommitPlan plan) {
         this.oracle = oracle;
         this.calls = calls;
         this.resolver = resolver;
         this.detector = detector;
+        this.holders = holders;
         this.plan = plan;
     }
 
@@ -139,6 +143,12 @@ final class Prewriter {
                             : new PrewriteResult.Committed(answer.committedAt());
             case KeyError.Locked(LockInfo lock) -> {
                 Check.that(!lock.start().equals(plan.start()), "no own lock is in the way");
+                if (mutations.stream()
+                                .anyMatch(each ->
+                                        each.mustNotExist() && each.key().equals(lock.key()))
+                        && holders.isOnlyLocked(lock)) {
+                    yield new PrewriteResult.Refused(new AbortReason.Exists(lock.key()));
+                }
                 waiting.meet(lock, mutations.stream().map(Mutation::key).toList());
                 yield null;
             }

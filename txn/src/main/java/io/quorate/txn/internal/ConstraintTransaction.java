@@ -30,4 +30,13 @@ public interface ConstraintTransaction {
     /// For a key that a check found and that decides the statement's result. It counts as read, and a transaction with
     /// a single snapshot fails if that lacks the key.
     void requireVisible(ByteSlice key);
+
+    /// Waits for the open transactions that have changed or deleted rows of the snapshot, and takes no lock. If a row is gone,
+    /// it throws as for a newer row.
+    ///
+    /// @param keys in ascending order
+    void awaitWriters(List<ByteSlice> keys);
+
+    /// @param updates whether the statement updates the rows that exist
+    UpsertLocks upsertLocks(boolean updates);
 }

@@ -25,28 +25,30 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Takes the locks of one [LockRequest], region by region.
 ///
 /// The primary's region is first and alone: its lock stands for the transaction, and other locks without it would be
-/// taken for those of a dead one. Then all regions are asked at once, without waiting. Those where another transaction
-/// holds a key are waited for one after the other, in slices, since a transaction waits for one other at a time.
+/// taken for those of a dead one. Then all regions are asked at once, without waiting for an open transaction.
 ///
-/// Two rules keep busy writers from starving a statement. A key that has changed since the snapshot is locked anyway, if
-/// the statement can run again: that run then finds it unchanged. And since a region grants all keys of a request or none,
-/// keys that different transactions hold in turn are waited for one by one.
+/// Only a request that is [in order][LockRequest#inOrder] waits, in slices. It asks one region at a time, and waits for one
+/// key at a time, since a region grants all keys of a request or none.
 ///
-/// A request that is [in order][LockRequest#inOrder] asks one region at a time, and always waits key by key.
+/// A key that has changed since the snapshot is locked anyway, if the statement can run again. That run then finds it
+/// unchanged, so busy writers cannot starve a statement.
 final class LockAcquisition {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /// A request that was not answered is sent again that often: it is harmless to repeat.
     private static final int UNANSWERED_MAX = 2;
 
+    /// How long a request that is not in order waits for a commit. The deadlock detector is not told.
+    private static final long COMMIT_WAIT_MILLIS = 20;
+
     private final RegionCalls calls;
     private final LockResolver resolver;
     private final KeepAlive keepAlive;
+    private final LockHolders holders;
     private final LockTable table;
     private final LockRequest request;
     private final LockWait wait;
@@ -54,8 +56,7 @@ final class LockAcquisition {
     private final Deque<Part> open = new ArrayDeque<>();
     private final SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
     private final ValueBudget budget = ValueBudget.ofLocks();
-    private @Nullable Timestamp firstHolder;
-    private boolean waitsKeyByKey;
+
     private boolean metNewer;
     private boolean metDeleted;
 
@@ -89,16 +90,18 @@ final class LockAcquisition {
             RegionCalls calls,
             LockResolver resolver,
             KeepAlive keepAlive,
+            LockHolders holders,
             LockTable table,
             LockRequest request,
             LockWait wait) {
         this.calls = calls;
         this.resolver = resolver;
         this.keepAlive = keepAlive;
+        this.holders = holders;
         this.table = table;
         this.request = request;
         this.wait = wait;
-        this.waitsKeyByKey = request.inOrder();
+
         this.backoff = new Backoff(calls.env(), 2 * NANOS_PER_MILLI, 200 * NANOS_PER_MILLI);
     }
 
@@ -148,7 +151,7 @@ final class LockAcquisition {
     }
 
     private List<Part> nextParts() {
-        if (table.primary() != null
+        if ((table.primary() != null || isProbe())
                 && !request.inOrder()
                 && open.stream().noneMatch(part -> part.waitMillis() > 0)) {
             List<Part> all = List.copyOf(open);
@@ -162,6 +165,10 @@ final class LockAcquisition {
         // The key that the others would name as their primary may turn out to have no row.
         retry(first.of(1, first.keys().size()));
         return List.of(first.of(0, 1));
+    }
+
+    private boolean isProbe() {
+        return request.onNewer() == OnNewer.PROBE;
     }
 
     private ByteSlice primaryFor(Part part) {
@@ -183,7 +190,7 @@ final class LockAcquisition {
                                 part.forUpdate(),
                                 request.age().millis() + KeepAlive.FIRST_TTL_MILLIS,
                                 part.waitMillis(),
-                                request.duplicate() != null,
+                                request.refusesRows(),
                                 part.aim() == Aim.NEWEST,
                                 true,
                                 request.mode(),
@@ -200,7 +207,7 @@ final class LockAcquisition {
     }
 
     private void note(Part part, SendResult result) {
-        if (result instanceof SendResult.Unknown) {
+        if (result instanceof SendResult.Unknown && !isProbe()) {
             table.addPerhaps(part.keys());
         } else if (result instanceof SendResult.Answered(Answer answer) && answer.error() == null) {
             granted(part, RegionCalls.as(RegionReply.Locked.class, answer));
@@ -282,7 +289,10 @@ final class LockAcquisition {
                 if (request.onNewer() == OnNewer.FAIL) {
                     throw Conflicts.newerRow(false);
                 }
-                if (request.waitPolicy() == WaitPolicy.SKIP_LOCKED) {
+                if (isProbe()) {
+                    metNewer = true;
+                    open.clear();
+                } else if (request.waitPolicy() == WaitPolicy.SKIP_LOCKED) {
                     // Its writer held it during this statement. Restarting instead would let busy
                     // queue workers starve each other.
                     skip(part, key);
@@ -290,9 +300,7 @@ final class LockAcquisition {
                     retry(part.with(Aim.NEWEST, 0));
                 }
             }
-            case KeyError.AlreadyExists(ByteSlice key) ->
-                    throw Check.present(request.duplicate(), "only an insert finds what exists")
-                            .apply(key);
+            case KeyError.AlreadyExists(ByteSlice key) -> refuseDuplicate(key);
             case KeyError.RolledBack _ ->
                     throw Conflicts.rolledBack("it was silent for too long", false);
             case KeyError.TooOld _ -> throw Conflicts.rolledBack("it is too old", false);
@@ -307,8 +315,19 @@ final class LockAcquisition {
         }
     }
 
+    private void refuseDuplicate(ByteSlice key) {
+        if (!isProbe()) {
+            throw Check.present(request.duplicate(), "only an insert finds what exists").apply(key);
+        }
+    }
+
     private void blocked(Part part, LockInfo lock) {
         Check.that(!lock.start().equals(request.start()), "no transaction waits for its own lock");
+        if (request.refusesRows() && holders.isOnlyLocked(lock)) {
+            refuseDuplicate(lock.key());
+            skip(part, lock.key());
+            return;
+        }
         if (mayBeOver(lock)
                 && resolver.resolveForWrite(lock, part.keys()) instanceof Resolution.Cleared) {
             retry(part.of(part.keys()));
@@ -322,17 +341,21 @@ final class LockAcquisition {
     }
 
     private void await(Part part, LockInfo lock) {
+        if (!request.inOrder()) {
+            if (lock.kind() == LockKind.PESSIMISTIC || part.waitMillis() > 0) {
+                throw LockWait.notAvailable(lock, "it is not the next in order");
+            }
+            retry(part.with(part.aim(), COMMIT_WAIT_MILLIS));
+            return;
+        }
         long waitMillis = wait.nextSliceMillis(lock);
-        firstHolder = firstHolder == null ? lock.start() : firstHolder;
-        waitsKeyByKey |= !firstHolder.equals(lock.start());
-        int from = waitsKeyByKey ? part.keys().indexOf(lock.key()) : 0;
-        int to = waitsKeyByKey ? from + 1 : part.keys().size();
+        int from = part.keys().indexOf(lock.key());
+        int to = from + 1;
         // A request that the holder's commit refused would go to the end of the line each time.
         boolean keepsTurn =
-                to - from == 1
-                        && part.aim() == Aim.SEEN
+                part.aim() == Aim.SEEN
                         && request.onNewer() != OnNewer.FAIL
-                        && request.duplicate() == null;
+                        && !request.refusesRows();
         retry(part.of(to, part.keys().size()));
         retry(part.of(from, to).with(keepsTurn ? Aim.NEWEST : part.aim(), waitMillis));
         retry(part.of(0, from));

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// @param waiter the transaction that deadlock detection sees waiting
 /// @param forUpdate the snapshot at which the statement saw the keys
 /// @param upgraded the weaker lock that the transaction has on every key; null where it has none
-/// @param inOrder whether a key is waited for with all earlier ones held, and no later one
+/// @param inOrder whether a key is waited for with all earlier ones held, and no later one. Otherwise WAIT
+///     applies only to a commit that is under way, and any other lock ends the request with LOCK_NOT_AVAILABLE
 /// @param timeoutMillis for all waiting for others' locks together; 0 without end
 /// @param duplicate the error for a key that exists; null where keys may exist
 public record LockRequest(
@@ -29,6 +30,11 @@ public record LockRequest(
         long timeoutMillis,
         TransactionAge age,
         @Nullable Function<ByteSlice, QuorateException> duplicate) {
+    /// Whether the region refuses keys that have a row.
+    boolean refusesRows() {
+        return duplicate != null || onNewer == OnNewer.PROBE;
+    }
+
     /// What becomes of a key with a version after `forUpdate`.
     public enum OnNewer {
         /// The transaction fails.
@@ -41,6 +47,8 @@ public record LockRequest(
         /// It is locked for the next run even without a row, which holds up inserts of that key.
         LOCK_ALL,
         /// The statement takes the newest version, whichever it is. A key without a row is never locked.
-        READ
+        READ,
+        /// Nothing is locked. The request waits for the writers of rows that exist, and reports a row that is gone.
+        PROBE
     }
 }

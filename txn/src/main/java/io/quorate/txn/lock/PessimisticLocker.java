@@ -24,13 +24,19 @@ public final class PessimisticLocker {
     private final LockResolver resolver;
     private final DetectorNode detector;
     private final KeepAlive keepAlive;
+    private final LockHolders holders;
 
     public PessimisticLocker(
-            RegionCalls calls, LockResolver resolver, DetectorNode detector, KeepAlive keepAlive) {
+            RegionCalls calls,
+            LockResolver resolver,
+            DetectorNode detector,
+            KeepAlive keepAlive,
+            LockHolders holders) {
         this.calls = calls;
         this.resolver = resolver;
         this.detector = detector;
         this.keepAlive = keepAlive;
+        this.holders = holders;
     }
 
     /// What came of locking keys.
@@ -51,7 +57,8 @@ public final class PessimisticLocker {
                         request.timeoutMillis(),
                         !table.isEmpty() || keys.size() > 1,
                         false)) {
-            return new LockAcquisition(calls, resolver, keepAlive, table, request, wait).run(keys);
+            return new LockAcquisition(calls, resolver, keepAlive, holders, table, request, wait)
+                    .run(keys);
         }
     }
 

@@ -16,7 +16,6 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.txn.api.WaitPolicy;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
@@ -69,7 +68,7 @@ public final class MergeOperator extends ChangeOperator {
                             .ifPresent(change -> changes.add(flatten(change)));
                 }
             }
-            lock(new ArrayList<>(taken));
+            lock(taken.stream().sorted().toList());
             carryOut(changes, writer);
         }
     }

@@ -24,7 +24,9 @@ import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.ConstraintTransaction;
 import io.quorate.txn.internal.NestingTransaction;
+import io.quorate.txn.internal.UpsertLocks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,9 +43,9 @@ import org.jspecify.annotations.Nullable;
 /// INSERT … ON CONFLICT. Whether a row is there is decided under locks: the keys that a new row would
 /// have in the arbiter indexes are locked before they are believed, absent ones too, so that of two
 /// statements that mean the same row one waits for the other. Where the other has committed meanwhile,
-/// the statement runs again on a snapshot that shows its row.
+/// DO UPDATE runs again on a snapshot that shows its row. [UpsertLocks] keeps the order of the rows.
 ///
-/// DO NOTHING locks only what its snapshot does not show: a row that is there is left alone.
+/// DO NOTHING locks nothing of a row that it skips, but waits for an open transaction that has changed that row.
 public final class UpsertOperator extends ChangeOperator {
     /// A row to be inserted, and the indexes that could refuse it.
     private record Proposal(ByteSlice key, @Nullable Object[] row, List<Arbiter> arbiters) {}
@@ -54,6 +56,7 @@ public final class UpsertOperator extends ChangeOperator {
 
     private final TableDescriptor table;
     private final Transaction transaction;
+    private final UpsertLocks locks;
 
     /// CHECK OPTION applies only to rows that are written; a partition's bound to every proposed row.
     private final boolean checksViewLate;
@@ -62,6 +65,9 @@ public final class UpsertOperator extends ChangeOperator {
     // included;
     // null where there is none.
     private final Map<ByteSlice, @Nullable ByteSlice> known = new HashMap<>();
+
+    /// The keys of `known` that come from a lookup which is not decided yet.
+    private final List<ByteSlice> tentative = new ArrayList<>();
 
     /// Values of the rows that the current batch has locked, as many as fit. The others are read again.
     private final Map<ByteSlice, ByteSlice> knownRows = new HashMap<>();
@@ -93,6 +99,7 @@ public final class UpsertOperator extends ChangeOperator {
                         && checks.stream()
                                 .noneMatch(check -> check.kind() == BoundCheck.Kind.PARTITION);
         this.transaction = frame.run().latest();
+        locks = ConstraintTransaction.of(transaction).upsertLocks(conflict.updates());
     }
 
     @Override
@@ -109,7 +116,13 @@ public final class UpsertOperator extends ChangeOperator {
         isRowByRow = triggers != null || frame().run().goesRowByRow(node);
         List<Proposal> batch = new ArrayList<>();
         ChangeInput.forEach(node.input(), input, frame(), row -> propose(row, batch, writer));
-        carryOut(batch, writer);
+        if (conflict.updates() && batch.size() == 1) {
+            // No later row depends on the order, so a conflict goes straight to the next run.
+            learn(batch);
+            write(batch, writer);
+        } else if (!batch.isEmpty()) {
+            carryOut(batch, writer);
+        }
         known.clear();
         knownRows.clear();
         written.clear();
@@ -142,9 +155,18 @@ public final class UpsertOperator extends ChangeOperator {
     }
 
     private void carryOut(List<Proposal> batch, TableWriter writer) {
-        NestingTransaction.showNestedWrites(transaction);
-        Cancellation.check();
-        learn(batch);
+        switch (locks.decide(batch.size() == 1, () -> learn(batch))) {
+            case DECIDED -> write(batch, writer);
+            case STALE -> {}
+            case CONTENDED -> {
+                carryOut(batch.subList(0, batch.size() / 2), writer);
+                carryOut(batch.subList(batch.size() / 2, batch.size()), writer);
+            }
+        }
+    }
+
+    private void write(List<Proposal> batch, TableWriter writer) {
+        tentative.clear();
         for (Proposal proposal : batch) {
             int obstacle = obstacle(proposal);
             if (obstacle < 0 && !isExcluded(proposal)) {
@@ -157,6 +179,10 @@ public final class UpsertOperator extends ChangeOperator {
 
     /// Finds out what stands under the keys of a batch.
     private void learn(List<Proposal> batch) {
+        NestingTransaction.showNestedWrites(transaction);
+        Cancellation.check();
+        tentative.forEach(known::remove);
+        tentative.clear();
         knownRows.clear();
         knownRowBytes = 0;
         if (!conflict.updates() || isRowByRow) {
@@ -173,6 +199,7 @@ public final class UpsertOperator extends ChangeOperator {
                 }
             }
         }
+        tentative.addAll(open.keySet());
         for (ByteSlice key : List.copyOf(open.keySet())) {
             if (frame().run().isWritten(key)) {
                 found(open, key, transaction.get(key));
@@ -190,10 +217,36 @@ public final class UpsertOperator extends ChangeOperator {
                 found(open, each.key(), each.value());
             }
         }
-        lock(List.copyOf(open.keySet()), (key, value) -> found(open, key, value));
+        List<ByteSlice> absent = unlocked.stream().filter(open::containsKey).toList();
+        absent.forEach(key -> found(open, key, null));
         if (conflict.updates()) {
+            locks.lockAbsent(absent);
+            lock(List.copyOf(open.keySet()), (key, value) -> found(open, key, value));
             learnRows(batch);
+        } else {
+            lockUnlessSkipped(batch);
         }
+    }
+
+    /// For DO NOTHING: waits for the writers of the rows in the way, and locks the keys of the rows to insert.
+    private void lockUnlessSkipped(List<Proposal> batch) {
+        Set<ByteSlice> present = new TreeSet<>();
+        Set<ByteSlice> absent = new TreeSet<>();
+        for (Proposal proposal : batch) {
+            int obstacle = obstacle(proposal);
+            if (obstacle >= 0) {
+                present.add(arbiterKey(proposal, obstacle));
+                present.add(rowKey(proposal, obstacle));
+                continue;
+            }
+            for (Arbiter arbiter : proposal.arbiters()) {
+                if (arbiter.key() != null) {
+                    absent.add(arbiter.key());
+                }
+            }
+        }
+        ConstraintTransaction.of(transaction).awaitWriters(List.copyOf(present));
+        locks.lockAbsent(List.copyOf(absent));
     }
 
     /// The lock of its row protects a secondary entry. To hold the entry while waiting for the row would deadlock with a
@@ -278,10 +331,12 @@ public final class UpsertOperator extends ChangeOperator {
         return false;
     }
 
+    private static ByteSlice arbiterKey(Proposal proposal, int obstacle) {
+        return Check.present(proposal.arbiters().get(obstacle).key(), "an obstacle is a key");
+    }
+
     private ByteSlice rowKey(Proposal proposal, int obstacle) {
-        ByteSlice key =
-                Check.present(proposal.arbiters().get(obstacle).key(), "an obstacle is a key");
-        return Check.present(known.get(key), "an obstacle has a row");
+        return Check.present(known.get(arbiterKey(proposal, obstacle)), "an obstacle has a row");
     }
 
     private void insert(Proposal proposal, TableWriter writer) {

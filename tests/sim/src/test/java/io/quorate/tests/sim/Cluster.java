@@ -461,6 +461,7 @@ public final class Cluster {
         lives.add(env);
         Transactions transactions =
                 new Transactions(env, tso.oracle(), router, tso::leader, switches.transactions());
+        transactions.setMembers(tso.meta()::currentNodes);
         if (collects) {
             transactions.collectGarbage(tso.meta()::currentNodes, garbage, Graveyard.NONE);
         }

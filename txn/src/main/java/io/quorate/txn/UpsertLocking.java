@@ -1,0 +1,114 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.HeldLock;
+import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.UpsertLocks;
+import io.quorate.txn.lock.Conflicts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Implements [UpsertLocks].
+final class UpsertLocking implements UpsertLocks {
+    private final TransactionParts parts;
+    private final TransactionLocks locks;
+    private final Snapshots snapshots;
+    private final RowLocking locking;
+    private final boolean updates;
+
+    /// Where lookups read after a conflict; null for the statement's snapshot.
+    private StatementView.@Nullable Snapshot newer;
+
+    UpsertLocking(TransactionParts parts, RowLocking locking, boolean updates) {
+        this.parts = parts;
+        this.locking = locking;
+        this.updates = updates;
+        locks = parts.locks();
+        snapshots = parts.snapshots();
+    }
+
+    @Override
+    public Outcome decide(boolean isOneRow, Runnable lookup) {
+        if (!locking.isPessimistic()) {
+            lookup.run();
+            return Outcome.DECIDED;
+        }
+        TransactionLocks.Mark before = locks.mark();
+        Runnable repeated = () -> repeat(lookup, before);
+        if (isOneRow) {
+            repeated.run();
+        } else if (!locks.withoutWaiting(repeated)) {
+            return Outcome.CONTENDED;
+        }
+        if (newer == null) {
+            return Outcome.DECIDED;
+        }
+        if (updates) {
+            locks.runs().markStale();
+            return Outcome.STALE;
+        }
+        // One request spares each write its own check against the statement's snapshot.
+        List<ByteSlice> taken =
+                IntStream.range(before.held(), locks.table().mark())
+                        .mapToObj(position -> locks.table().entryAt(position).key())
+                        .toList();
+        locking.lock(taken, RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
+        return Outcome.DECIDED;
+    }
+
+    /// DO UPDATE keeps the rows that it has locked, so each try gets further. DO NOTHING must hold no key of a row that it
+    /// skips.
+    private void repeat(Runnable lookup, TransactionLocks.Mark before) {
+        while (!tryAt(newer == null ? snapshots.snapshot() : newer, lookup)) {
+            Cancellation.check();
+            if (!updates) {
+                locks.releaseSince(before);
+            }
+            newer = snapshots.forCheck(Timestamp.MAX);
+        }
+    }
+
+    /// False if the lookup has met a newer row.
+    private boolean tryAt(StatementView.Snapshot snapshot, Runnable lookup) {
+        Runnable resumeRuns = locks.suspendRuns();
+        try {
+            snapshots.runAt(snapshot, lookup);
+            return true;
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.NEWER_ROW) {
+                throw error;
+            }
+            return false;
+        } finally {
+            resumeRuns.run();
+        }
+    }
+
+    @Override
+    public void lockAbsent(List<ByteSlice> keys) {
+        HeldLock wanted = new HeldLock(RowLock.NO_KEY_UPDATE, snapshots.timestamp());
+        if (!locking.isPessimistic()) {
+            keys.forEach(key -> locks.note(key, wanted.mode(), wanted.since()));
+            return;
+        }
+        List<ByteSlice> free = new ArrayList<>();
+        List<ByteSlice> deleted = new ArrayList<>();
+        for (ByteSlice key : keys) {
+            if (!locking.covers(key, wanted.mode())) {
+                (parts.buffer().has(key) ? deleted : free).add(key);
+            }
+        }
+        // The region still has the rows that this transaction has deleted.
+        locking.lock(deleted, wanted.mode(), WaitPolicy.WAIT);
+        boolean rerunHelps = parts.options().isolation() == Isolation.READ_COMMITTED;
+        locks.takeKeys(free, wanted, WaitPolicy.WAIT, _ -> Conflicts.newerRow(rerunHelps));
+    }
+}
