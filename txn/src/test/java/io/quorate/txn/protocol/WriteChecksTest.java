@@ -1,0 +1,132 @@
+package io.quorate.txn.protocol;
+
+import static io.quorate.txn.protocol.ProtocolWorld.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NestingTransaction;
+import io.quorate.txn.model.TxnWorld;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// The transaction refuses a write that was computed from an outdated version, however careless its caller is.
+class WriteChecksTest {
+    private static final ByteSlice ROW = key("a");
+
+    private final ProtocolWorld world = new ProtocolWorld(1);
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARE", "NO_KEY_UPDATE", "UPDATE"})
+    void aNestedLockDoesNotCoverTheCallersOlderRead(RowLock mode) {
+        inStatement(transaction -> {
+            transaction.get(ROW);
+            commit("1");
+            nested(transaction, () -> transaction.lock(List.of(ROW), mode, WaitPolicy.WAIT));
+            assertFails(ErrorCode.NEWER_ROW, () -> transaction.put(ROW, key("lost")));
+            assertFails(ErrorCode.NEWER_ROW, () -> transaction.delete(ROW));
+        });
+    }
+
+    @Test
+    void aNestedWriteIsReplacedOnlyAfterItWasRead() {
+        inStatement(transaction -> {
+            transaction.lockNewest(ROW);
+            nested(transaction, () -> transaction.put(ROW, key("1")));
+            assertFails(
+                    ErrorCode.TRIGGERED_DATA_CHANGE_VIOLATION,
+                    () -> transaction.put(ROW, key("lost")));
+            assertThat(transaction.get(ROW)).isEqualTo(key("1"));
+            transaction.put(ROW, key("2"));
+            assertThat(transaction.get(ROW)).isEqualTo(key("2"));
+        });
+    }
+
+    @Test
+    void aVersionThatWasReadWithoutATimestampIsNotReplaced() {
+        inStatement(transaction -> {
+            transaction.beginStatement();
+            assertThat(transaction.prefetchNewest(ROW)).isTrue();
+            commit("1");
+            assertFails(ErrorCode.NEWER_ROW, () -> transaction.put(ROW, key("lost")));
+        });
+    }
+
+    @Test
+    void aSnapshotThatWasReadDoesNotMove() {
+        inStatement(transaction ->
+                assertFails(
+                        ErrorCode.NEWER_ROW,
+                        () ->
+                                transaction.runRestartable(
+                                        0,
+                                        () -> {
+                                            transaction.get(key("other"));
+                                            commit("1");
+                                            transaction.lockNewest(ROW);
+                                        })));
+    }
+
+    @Test
+    void aSnapshotThatMovesHasThePlanChecked() {
+        inStatement(transaction -> {
+            Timestamp planned = transaction.readTimestamp();
+            transaction.setPlanCheck(() -> transaction.readTimestamp().equals(planned));
+            commit("1");
+            assertFails(
+                    ErrorCode.NEWER_ROW,
+                    () ->
+                            transaction.runRestartable(
+                                    0,
+                                    () -> {
+                                        assertThat(transaction.lockNewest(ROW)).isEqualTo(key("1"));
+                                        transaction.get(key("other"));
+                                    }));
+        });
+    }
+
+    private void inStatement(Consumer<InternalTransaction> body) {
+        world.run(() ->
+                world.observer.call(() -> {
+                    commit("0");
+                    Transaction transaction =
+                            world.observer.transactions.begin(TxnWorld.READ_COMMITTED);
+                    transaction.beginStatement();
+                    body.accept((InternalTransaction) transaction);
+                    transaction.rollback();
+                    return true;
+                }));
+    }
+
+    private void commit(String value) {
+        world.observer.put("a", value);
+    }
+
+    private static void nested(InternalTransaction transaction, Runnable statement) {
+        Runnable resume = transaction.suspendStatement(NestingTransaction.Nesting.OWN_VIEWS);
+        transaction.beginStatement();
+        statement.run();
+        transaction.endStatement();
+        resume.run();
+    }
+
+    private static void assertFails(ErrorCode code, Runnable action) {
+        assertThat(assertThrows(QuorateException.class, action::run).code()).isEqualTo(code);
+    }
+}
