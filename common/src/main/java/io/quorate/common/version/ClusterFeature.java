@@ -46,6 +46,7 @@ public enum ClusterFeature {
     REPLICATION_ROLES(3, "a session_replication_role other than origin"),
 
     CATALOG_STAMP(4, "the cluster version in the catalog"),
+    TRANSFORMED_COLUMNS(4, "a record of a USING clause"),
     COMMIT_LEVELS(4, "a synchronous_commit other than on"),
     LOCK_HOLDER_INQUIRY(4, "a question to the holder of a row lock"),
     ;

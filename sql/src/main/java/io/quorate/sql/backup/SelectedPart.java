@@ -59,7 +59,7 @@ final class SelectedPart {
                     .withHint("If it was dropped, choose an earlier --time.");
         }
         Schema schema = catalog.schema(database.oid());
-        source = new RestoreSource(schema, false, rows::get);
+        source = new RestoreSource(schema, null, rows::get);
         String table = selection.table();
         root = table == null ? null : rootOf(table, selection.newName(), schema);
         tables =

@@ -79,6 +79,14 @@ public final class Renumbering {
         newIds.put(old, existing);
     }
 
+    /// Whether the id, or that of the row type whose array it is, occurs in the descriptors.
+    public boolean has(long old) {
+        return newIds.containsKey(
+                old < TableDescriptor.ARRAY_OID_OFFSET
+                        ? old
+                        : old - TableDescriptor.ARRAY_OID_OFFSET);
+    }
+
     /// The id of the copy; any other id, such as a built-in one or a role's, stays.
     public long id(long old) {
         long offset = old < TableDescriptor.ARRAY_OID_OFFSET ? 0 : TableDescriptor.ARRAY_OID_OFFSET;

@@ -38,7 +38,7 @@ public final class BoundIds {
     }
 
     /// Whether values of the type are, or contain, ids of objects in a database.
-    public static boolean holdsIds(SqlType type) {
+    private static boolean holdsIds(SqlType type) {
         SqlType element = type.element();
         return Dependencies.OBJECT_TYPES.contains(type.oid())
                 || (element != null && holdsIds(element))
@@ -85,7 +85,10 @@ public final class BoundIds {
 
     private BoundSql.Value replace(BoundSql.Value value) {
         Expr.Constant constant = value.decode(schema);
-        if (!holdsIds(constant.type())) {
+        boolean isRoutine =
+                constant.type().sameTypeAs(SqlType.REGPROC)
+                        || constant.type().sameTypeAs(SqlType.REGPROCEDURE);
+        if (!isRoutine && !holdsIds(constant.type())) {
             return new BoundSql.Value(id(value.typeOid()), value.typmod(), value.data());
         }
         if (constant.value() instanceof Long oid) {

@@ -59,6 +59,11 @@ public final class CatalogStore {
         return value == null ? 0 : version(value);
     }
 
+    /// The cluster version of the last schema change in the transaction's snapshot; 0 before version 4.
+    public static int clusterVersion(Transaction transaction) {
+        return VersionRow.decode(transaction.get(VERSION_KEY)).clusterVersion();
+    }
+
     /// The key of a table's descriptor, which every change of the table writes.
     public static KeyRange descriptorOf(long table, Catalog catalog) {
         ByteSlice key =

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The tables that schema changes have dropped, truncated or brought back. Each such change overwrites one key, so the log
-/// is that key's versions, and garbage collection trims it.
+/// The tables that schema changes have dropped, truncated, transformed or brought back. Each such change overwrites one
+/// key, so the log is that key's versions, and garbage collection trims it.
 public record RemovalLog(TransactionManager transactions, RegionClient regions) {
     static final ByteSlice KEY = ByteSlice.utf8("mi");
     private static final int FORM = 1;
@@ -37,11 +37,20 @@ public record RemovalLog(TransactionManager transactions, RegionClient regions) 
         DROPPED_AFTER_WRITES,
         TRUNCATED,
         /// The storage of the dropped table is in use again.
-        REVIVED
+        REVIVED,
+        /// A USING clause has computed new values for some columns.
+        TRANSFORMED
     }
 
     /// @param schema and `name` as they were before the change
-    public record Entry(Kind kind, long database, long table, String schema, String name) {
+    /// @param columns the ids of the transformed columns; empty for other kinds
+    public record Entry(
+            Kind kind,
+            long database,
+            long table,
+            String schema,
+            String name,
+            List<Integer> columns) {
         public boolean isDrop() {
             return kind == Kind.DROPPED || kind == Kind.DROPPED_AFTER_WRITES;
         }
@@ -66,6 +75,10 @@ public record RemovalLog(TransactionManager transactions, RegionClient regions) 
             out.putVarLong(entry.table());
             out.putString(entry.schema());
             out.putString(entry.name());
+            if (entry.kind() == Kind.TRANSFORMED) {
+                out.putVarInt(entry.columns().size());
+                entry.columns().forEach(out::putVarInt);
+            }
         }
         transaction.overwrite(KEY, out.toSlice(), readAt);
     }
@@ -149,9 +162,18 @@ public record RemovalLog(TransactionManager transactions, RegionClient regions) 
                             in.getVarLong(),
                             in.getVarLong(),
                             in.getString(),
-                            in.getString()));
+                            in.getString(),
+                            kinds[kind] == Kind.TRANSFORMED ? readColumns(in) : List.of()));
         }
         in.expectEnd();
         return entries;
+    }
+
+    private static List<Integer> readColumns(ByteReader in) {
+        List<Integer> columns = new ArrayList<>();
+        for (int left = in.getCount(); left > 0; left--) {
+            columns.add(in.getVarInt());
+        }
+        return columns;
     }
 }

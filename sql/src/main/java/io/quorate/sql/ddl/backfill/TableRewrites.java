@@ -13,6 +13,7 @@ import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the rows of a table anew, with all index entries, under a number that nobody reads before the
@@ -33,6 +34,44 @@ public final class TableRewrites {
         TableDescriptor moved = withoutMissingValues(after).withStorage(changes.newId());
         load(changes.transaction(), before, moved, using, session);
         changes.put(moved.withStatistics(keptStatistics(before, after, using)));
+        changes.storageChanges()
+                .noteTransformed(
+                        moved,
+                        using.keySet().stream()
+                                .filter(id -> !isColumnItself(using.get(id), id, before))
+                                .toList());
+    }
+
+    /// Whether a USING clause is the column or a cast of it, which leaves the meaning of its values alone.
+    private static boolean isColumnItself(
+            @Nullable Expression using, int columnId, TableDescriptor table) {
+        Expression value = using instanceof Expression.Cast cast ? cast.operand() : using;
+        ColumnDescriptor named =
+                value instanceof Expression.ColumnReference reference
+                        ? table.column(reference.last())
+                        : null;
+        return named != null && named.id() == columnId;
+    }
+
+    /// Rewrites a table that this transaction has created, with changed values. Only unique indexes are checked.
+    ///
+    /// @param change changes the visible columns of a row in place
+    static void changeValues(
+            TableDescriptor table, Consumer<@Nullable Object[]> change, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        TableDescriptor moved = withoutMissingValues(table).withStorage(changes.newId());
+        Consumer<@Nullable Object[]> hiddenColumns = session.hiddenColumns(moved);
+        new Backfill(session)
+                .rewrite(
+                        changes.transaction(),
+                        table,
+                        moved,
+                        row -> {
+                            change.accept(row);
+                            hiddenColumns.accept(row);
+                            return row;
+                        });
+        changes.put(moved.withStatistics(null));
     }
 
     /// Empties `table`, which is taken over, and loads the rows that `source` sees under an older descriptor.

@@ -1,9 +1,6 @@
 package io.quorate.sql.ddl.database;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Renumbering;
 import io.quorate.sql.catalog.Schema;
@@ -11,12 +8,12 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.KeyCopies;
+import io.quorate.sql.ddl.backfill.StoredOids;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.stored.BoundIds;
-import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
@@ -33,32 +30,12 @@ final class TemplateCopy {
     TemplateCopy(Schema template, ClusterMeta meta) {
         this.template = template;
         objects = template.catalog().objects(template.databaseOid());
-        objects.tables().values().forEach(this::refuseStoredIds);
+
         List<Record> roots = new ArrayList<>(template.database().extensions());
         roots.add(objects);
         roots.add(template.replication());
         roots.addAll(template.database().searchConfigurations());
         numbers = new Renumbering(roots, meta::allocateIds);
-    }
-
-    /// Such values would name the objects of the template.
-    private void refuseStoredIds(TableDescriptor table) {
-        for (ColumnDescriptor column : table.columns()) {
-            boolean namesBuiltIns =
-                    column.type().sameTypeAs(SqlType.REGCONFIG)
-                            && template.database().searchConfigurations().isEmpty();
-            if (BoundIds.holdsIds(column.type()) && !namesBuiltIns) {
-                throw new QuorateException(
-                                ErrorCode.FEATURE_NOT_SUPPORTED,
-                                "cannot copy a database that has a column of type "
-                                        + column.type().format())
-                        .withDetail(
-                                "Table \""
-                                        + table.name()
-                                        + "\" has one, and the copy's objects get new OIDs.")
-                        .withHint("Copy it with pg_dump.");
-            }
-        }
     }
 
     DatabaseDescriptor descriptor(long oid, String name) {
@@ -85,6 +62,11 @@ final class TemplateCopy {
             KeyCopies.copy(transaction, table, copyOf(table.oid(), copies.tables()), target);
         }
         target.finish();
+        StoredOids.translateDatabase(
+                database.oid(),
+                numbers,
+                oid -> template.role(oid) == null ? null : (Long) oid,
+                session);
     }
 
     private <T> T copyOf(long oid, Map<Long, T> copies) {

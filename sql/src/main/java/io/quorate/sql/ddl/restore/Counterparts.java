@@ -2,6 +2,8 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -11,6 +13,7 @@ import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +73,68 @@ record Counterparts(RestoreSource source, Schema live) {
                 .filter(each -> each.inputTypes().equals(inputs))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// The live oid of an object of any kind that a `reg…` value can name, except a role.
+    @Nullable Long oidOf(long oid) {
+        Schema past = source.schema();
+        SequenceDescriptor sequence = past.sequence(oid);
+        if (sequence != null) {
+            return oidOrNull(of(sequence), SequenceDescriptor::oid);
+        }
+        Relation relation = past.relation(oid);
+        if (relation != null) {
+            return oidOrNull(of(relation), Relation::oid);
+        }
+        RoutineDescriptor routine = past.routine(oid);
+        if (routine != null) {
+            return oidOrNull(of(routine, Set.of()), RoutineDescriptor::oid);
+        }
+        TextSearchDescriptor configuration = past.searchConfiguration(oid);
+        if (configuration != null) {
+            return oidOrNull(of(configuration), TextSearchDescriptor::oid);
+        }
+        if (past.typeOrRowType(oid) != null || past.typeOfElements(oid) != null) {
+            long type = typeOid(oid, Set.of());
+            return type == NO_TYPE ? null : (Long) type;
+        }
+        TableDescriptor table = past.tableWithPart(oid);
+        IndexDescriptor index = table == null ? null : table.index(oid);
+        if (table != null && index != null) {
+            return indexOid(table.schema(), index);
+        }
+        for (NamespaceDescriptor old : past.namespaces()) {
+            if (old.oid() == oid) {
+                return namespaceOid(old);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Long indexOid(String schema, IndexDescriptor old) {
+        if (source.isOwnPast() && live.tableWithPart(old.oid()) != null) {
+            return old.oid();
+        }
+        TableDescriptor table = live.findTableOfIndex(schema, old.name(), List.of());
+        return table == null
+                ? null
+                : table.indexes().stream()
+                        .filter(each -> each.name().equals(old.name()))
+                        .map(IndexDescriptor::oid)
+                        .findAny()
+                        .orElse(null);
+    }
+
+    private @Nullable Long namespaceOid(NamespaceDescriptor old) {
+        if (source.isOwnPast()
+                && live.namespaces().stream().anyMatch(each -> each.oid() == old.oid())) {
+            return old.oid();
+        }
+        return oidOrNull(live.namespace(old.name()), NamespaceDescriptor::oid);
+    }
+
+    private static <T> @Nullable Long oidOrNull(@Nullable T object, Function<T, Long> oid) {
+        return object == null ? null : oid.apply(object);
     }
 
     /// The column of `now`, the counterpart of `old`, that stands for a column of `old` and has its type.

@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.ddl.backfill.StoredOids;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.sequence.CounterStore;
@@ -84,12 +85,17 @@ public final class DatabaseRestore {
             changes.comment(new CommentTarget(CommentTarget.DATABASE, database.oid(), 0), comment);
         }
         past.roles().forEach(role -> putDefaults(role, database, numbers));
+        StoredOids.translateDatabase(
+                database.oid(),
+                numbers,
+                oid -> past.role(oid) == null ? null : roles.find(oid),
+                session);
     }
 
     private SchemaObjects withLiveRoles(SchemaObjects old) {
         SchemaObjects objects = old;
         for (TableDescriptor table : old.tables().values()) {
-            TableDescriptor finished = RestoreSource.restorable(table, false, session);
+            TableDescriptor finished = RestoreSource.restorable(table, session);
             objects = objects.with(unlinked(roles.withPolicyRoles(finished)).withBlockedIn(0));
         }
         for (RightsDescriptor rights : old.rights().values()) {

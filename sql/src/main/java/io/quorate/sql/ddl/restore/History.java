@@ -16,8 +16,10 @@ import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +34,9 @@ public record History(
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
     /// A database at one timestamp. Its reader holds garbage collection back until it is closed.
-    record Snapshot(Transaction reader, Schema schema) implements AutoCloseable {
+    record Snapshot(History history, Transaction reader, Schema schema) implements AutoCloseable {
         RestoreSource source() {
-            return new RestoreSource(schema, true, reader::get);
+            return new RestoreSource(schema, history, reader::get);
         }
 
         @Override
@@ -54,7 +56,9 @@ public record History(
         try {
             Snapshot snapshot =
                     new Snapshot(
-                            reader, schemas.catalogAt(reader, schemas.catalog()).schema(database));
+                            this,
+                            reader,
+                            schemas.catalogAt(reader, schemas.catalog()).schema(database));
             isOpen = true;
             return snapshot;
         } finally {
@@ -105,6 +109,21 @@ public record History(
         return log().find(
                         schemas.newTimestamp(),
                         commit -> truncatedBy(commit).contains(table) ? commit : null);
+    }
+
+    /// The log's entries after a timestamp, by table.
+    Map<Long, List<RemovalLog.Entry>> entriesAfter(Timestamp at) {
+        List<RemovalLog.Entry> entries = new ArrayList<>();
+        log().find(
+                        schemas.newTimestamp(),
+                        commit -> {
+                            if (!commit.at().isAfter(at)) {
+                                return commit;
+                            }
+                            entries.addAll(commit.entries());
+                            return null;
+                        });
+        return entries.stream().collect(Collectors.groupingBy(RemovalLog.Entry::table));
     }
 
     static Set<Long> truncatedBy(RemovalLog.Commit commit) {

@@ -57,7 +57,6 @@ final class Prerequisites {
     private final Schema past;
     private final Schema live;
     private final Counterparts counterparts;
-    private final DdlSession session;
 
     /// The oids of the tables and sequences that are restored anyway.
     private final Set<Long> restored;
@@ -81,7 +80,6 @@ final class Prerequisites {
     /// @param objects the tables and sequences to restore
     Prerequisites(RestoreSource source, SchemaObjects objects, DdlSession session) {
         this.source = source;
-        this.session = session;
         past = source.schema();
         live = session.changes().known();
         counterparts = new Counterparts(source, live);
@@ -256,17 +254,6 @@ final class Prerequisites {
     private void resolve(SequenceDescriptor sequence, boolean isRequired) {
         SequenceDescriptor now = counterparts.of(sequence);
         if (now != null) {
-            // In the cluster's own past, the same counter may only seem ahead by what it had
-            // logged.
-            boolean isSameCounter = source.isOwnPast() && now.counter() == sequence.counter();
-            if (!isSameCounter
-                    && RestoredSequences.isBehind(
-                            now, session.positionOf(now), source.positionOf(sequence))) {
-                session.warn(
-                        "01000",
-                        "sequence \"%s\" stands before its old position, and may repeat values of the restored rows"
-                                .formatted(now.name()));
-            }
             use(sequence.oid(), now.oid());
         } else if (isRequired) {
             settled.add(sequence.oid());

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexAttribute;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -11,16 +10,22 @@ import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.sequence.CounterStore;
-import io.quorate.sql.stored.BoundIds;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A database as it was, in the cluster's past or in a backup.
 ///
-/// @param isOwnPast whether its oids mean the same objects in the live catalog. Otherwise only names relate them
+/// @param history null for a backup
 /// @param catalogRows gives the catalog's rows of that time, for the counters of sequences
 public record RestoreSource(
-        Schema schema, boolean isOwnPast, Function<ByteSlice, @Nullable ByteSlice> catalogRows) {
+        Schema schema,
+        @Nullable History history,
+        Function<ByteSlice, @Nullable ByteSlice> catalogRows) {
+    /// Whether its oids mean the same objects in the live catalog. Otherwise only names relate them.
+    boolean isOwnPast() {
+        return history != null;
+    }
+
     SequencePosition positionOf(SequenceDescriptor sequence) {
         return CounterStore.positionIn(catalogRows, sequence);
     }
@@ -51,24 +56,14 @@ public record RestoreSource(
         return moved.withStatistics(table.statistics());
     }
 
-    /// Without its unfinished indexes, with a warning for each, and for columns that hold oids.
-    ///
-    /// @param keepsIds whether the restored objects have their old oids
-    static TableDescriptor restorable(TableDescriptor table, boolean keepsIds, DdlSession session) {
+    /// Without its unfinished indexes, with a warning for each.
+    static TableDescriptor restorable(TableDescriptor table, DdlSession session) {
         for (IndexDescriptor index : table.secondary()) {
             if (!index.isValid()) {
                 session.warn(
                         "01000",
                         "index \"%s\" was being built or dropped, and is not restored"
                                 .formatted(index.name()));
-            }
-        }
-        for (ColumnDescriptor column : table.visibleColumns()) {
-            if (!keepsIds && BoundIds.holdsIds(column.type())) {
-                session.warn(
-                        "01000",
-                        "column \"%s\" of table \"%s\" keeps its OIDs, although restored objects get new ones"
-                                .formatted(column.name(), table.name()));
             }
         }
         return withoutUnfinishedIndexes(table);

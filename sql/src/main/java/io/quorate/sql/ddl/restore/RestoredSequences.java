@@ -1,10 +1,25 @@
 package io.quorate.sql.ddl.restore;
 
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.sequence.CounterStore;
+import io.quorate.sql.stored.Dependencies;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps sequences from repeating the values in restored rows.
@@ -43,8 +58,76 @@ final class RestoredSequences {
                 : null;
     }
 
-    /// Whether a live sequence has yet to serve values that had been served at the old position.
+    /// The names, by oid, of the live sequences that gave a table's columns their values and have been set back since.
+    ///
+    /// @param restored the old oids of the sequences that are restored with the table
+    static Map<Long, String> behind(
+            TableDescriptor old, Set<Long> restored, RestoreSource source, DdlSession session) {
+        Counterparts counterparts = new Counterparts(source, session.changes().known());
+        Map<Long, String> names = new TreeMap<>();
+        for (SequenceDescriptor sequence : usedBy(old, source.schema())) {
+            SequenceDescriptor now = counterparts.of(sequence);
+            if (now != null
+                    && !restored.contains(sequence.oid())
+                    && isBehind(now, sequence, source, session)) {
+                names.put(now.oid(), now.name());
+            }
+        }
+        return names;
+    }
+
+    static void warn(String sequence, DdlSession session) {
+        session.warn(
+                "01000",
+                "sequence \"%s\" stands before its old position, and may repeat values of the restored rows"
+                        .formatted(sequence));
+    }
+
+    /// The table's own sequences and those of its defaults, also through domains and routines with standard bodies.
+    private static List<SequenceDescriptor> usedBy(TableDescriptor table, Schema schema) {
+        Deque<Dependencies.Target> open = new ArrayDeque<>();
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            open.addAll(Dependencies.of(column.defaultSql(), schema));
+            open.add(new Dependencies.Target(column.domain(), 0));
+        }
+        List<SequenceDescriptor> sequences = new ArrayList<>(schema.sequencesOf(table.oid()));
+        Set<Long> seen = new HashSet<>();
+        while (!open.isEmpty()) {
+            Cancellation.step();
+            long oid = open.remove().oid();
+            if (!seen.add(oid)) {
+                continue;
+            }
+            SequenceDescriptor sequence = schema.sequence(oid);
+            RoutineDescriptor routine = schema.routine(oid);
+            if (sequence != null) {
+                sequences.add(sequence);
+            } else if (routine != null) {
+                open.addAll(Dependencies.of(routine, schema));
+            } else if (schema.type(oid) instanceof TypeDescriptor.DomainType domain) {
+                open.addAll(Dependencies.of(domain.defaultSql(), schema));
+                open.add(new Dependencies.Target(domain.domain(), 0));
+            }
+        }
+        return sequences;
+    }
+
+    /// Whether a live sequence has yet to serve values that the old one had served. One counter is compared by its stored
+    /// values, which both include what was logged ahead.
     static boolean isBehind(
+            SequenceDescriptor now,
+            SequenceDescriptor old,
+            RestoreSource source,
+            DdlSession session) {
+        History history = source.history();
+        SequencePosition position =
+                history != null && now.counter() == old.counter()
+                        ? history.storedPositionOf(now)
+                        : session.positionOf(now);
+        return isBehind(now, position, source.positionOf(old));
+    }
+
+    private static boolean isBehind(
             SequenceDescriptor sequence, SequencePosition now, SequencePosition old) {
         if (sequence.cycles()
                 || old.value() < sequence.minimum()

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.restore;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
@@ -11,8 +12,9 @@ import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -38,6 +40,11 @@ final class RowRewind {
     private final DdlSession session;
     private final SchemaTransaction changes;
     private final List<Request> requests = new ArrayList<>();
+
+    /// The names of the sequences that may repeat restored values, by oid.
+    private final Map<Long, String> behind = new TreeMap<>();
+
+    private final Set<Long> advanced = new HashSet<>();
 
     /// @param isWanted which of the tables below it are rewound too. A newer partition is always emptied
     private record Request(TableDescriptor root, Timestamp at, LongPredicate isWanted) {}
@@ -95,6 +102,8 @@ final class RowRewind {
             }
         }
         references.forEach(this::validate);
+        behind.keySet().removeAll(advanced);
+        behind.values().forEach(name -> RestoredSequences.warn(name, session));
     }
 
     /// The foreign keys from and to the tables, of those that hold rows.
@@ -114,6 +123,7 @@ final class RowRewind {
     private void rewind(Request request, History.Snapshot past, Set<Long> done) {
         List<TableDescriptor> tree = Hierarchy.tree(current(request.root().oid()), changes.known());
         requireSameTree(tree, past.schema());
+        Map<Long, List<RemovalLog.Entry>> logged = history.entriesAfter(request.at());
         for (TableDescriptor table : tree) {
             TableDescriptor old = past.schema().table(table.oid());
             boolean isWanted =
@@ -130,9 +140,13 @@ final class RowRewind {
             if (old == null || table.isPartitioned()) {
                 changes.empty(table, changes.newId());
             } else {
+                requireUntransformed(table, old, logged.getOrDefault(table.oid(), List.of()), past);
                 refill(table, old, past);
             }
             advanceSequences(table, past.source());
+            if (old != null) {
+                behind.putAll(RestoredSequences.behind(old, Set.of(), past.source(), session));
+            }
         }
     }
 
@@ -156,6 +170,33 @@ final class RowRewind {
         if (!now.equals(then) || old.isPartitioned() != root.isPartitioned()) {
             throw changedSince(
                     "the partitions or inheritors of table \"" + root.name() + "\" have");
+        }
+    }
+
+    /// Throws if a USING clause has given a column's values another meaning, such as cents for euros.
+    ///
+    /// @param logged the table's entries since the snapshot
+    private void requireUntransformed(
+            TableDescriptor table,
+            TableDescriptor old,
+            List<RemovalLog.Entry> logged,
+            History.Snapshot past) {
+        Set<Integer> transformed =
+                new HashSet<>(changes.storageChanges().transformedColumns(table));
+        logged.forEach(entry -> transformed.addAll(entry.columns()));
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            if (transformed.contains(column.id()) && old.positionOf(column.id()) >= 0) {
+                throw changedSince("the type of column \"" + column.name() + "\" has")
+                        .withDetail("A USING clause has converted its values.");
+            }
+        }
+        if (table.primary().storage() != old.primary().storage()
+                && !ClusterFeature.TRANSFORMED_COLUMNS.isActiveAt(
+                        CatalogStore.clusterVersion(past.reader()))) {
+            session.warn(
+                    "01000",
+                    "table \"%s\" was rewritten or truncated since; a USING clause from before the upgrade is not applied to the restored rows"
+                            .formatted(table.name()));
         }
     }
 
@@ -193,7 +234,7 @@ final class RowRewind {
                 session);
     }
 
-    /// Any other change of type may have had a USING clause.
+    /// Whether the conversion is the same in every session, and through any types in between.
     private static boolean isAssignable(SqlType from, SqlType to) {
         return (from.sameTypeAs(to) && fieldsOf(from).equals(fieldsOf(to)))
                 || (from.kind().isInteger() && to.kind().isInteger());
@@ -203,20 +244,13 @@ final class RowRewind {
         return Objects.requireNonNullElse(type.element(), type).fields();
     }
 
-    /// A restart or `setval` may have put a sequence back. One counter is compared by its stored values, which both
-    /// include what was logged ahead.
+    /// A restart or `setval` may have put a sequence back.
     private void advanceSequences(TableDescriptor table, RestoreSource past) {
         for (SequenceDescriptor sequence : changes.known().sequencesOf(table.oid())) {
             SequenceDescriptor old = past.schema().sequence(sequence.oid());
-            if (old != null) {
-                SequencePosition then = past.positionOf(old);
-                SequencePosition now =
-                        old.counter() == sequence.counter()
-                                ? history.storedPositionOf(sequence)
-                                : session.positionOf(sequence);
-                if (RestoredSequences.isBehind(sequence, now, then)) {
-                    RestoredSequences.put(sequence, then, session);
-                }
+            if (old != null && RestoredSequences.isBehind(sequence, old, past, session)) {
+                RestoredSequences.put(sequence, past.positionOf(old), session);
+                advanced.add(sequence.oid());
             }
         }
     }

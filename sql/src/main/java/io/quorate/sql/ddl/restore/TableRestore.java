@@ -8,6 +8,7 @@ import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
@@ -24,6 +25,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.ddl.backfill.StoredOids;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -107,8 +109,12 @@ public final class TableRestore {
                 new RestoredForeignKeys(source, members.keySet(), session);
         SchemaObjects own = SchemaObjects.NONE;
         for (Member member : members.values()) {
-            TableDescriptor table = RestoreSource.restorable(member.table(), keepsIds, session);
-            own = own.with(foreignKeys.resolve(roles.withPolicyRoles(detached(table))));
+            TableDescriptor table = detached(RestoreSource.restorable(member.table(), session));
+            if (new Counterparts(source, live).of(member.root().table())
+                    instanceof TableDescriptor) {
+                table = isolated(table);
+            }
+            own = own.with(foreignKeys.resolve(roles.withPolicyRoles(table)));
             for (SequenceDescriptor sequence : past.sequencesOf(table.oid())) {
                 if (!keepsIds || live.sequence(sequence.oid()) == null) {
                     own = own.with(sequence);
@@ -118,6 +124,7 @@ public final class TableRestore {
         Prerequisites prerequisites = new Prerequisites(source, own, session);
         SchemaObjects all = own.and(prerequisites.missing());
         securablesOf(all).forEach(this::requireOwner);
+        warnOfSequences(own);
         Renumbering numbers =
                 new Renumbering(keepsIds ? List.of() : List.of(all), meta::allocateIds);
         prerequisites.redirect(numbers);
@@ -143,8 +150,65 @@ public final class TableRestore {
         own.tables()
                 .values()
                 .forEach(old -> RestoredReplication.follow(old, past, numbers, session));
+        if (!keepsIds) {
+            translateOids(own, numbers);
+        }
         foreignKeys.validate(own.tables().values(), numbers);
         own.tables().values().forEach(new StaleIndexes(past, numbers, meta, session)::rebuildIn);
+    }
+
+    /// A copy beside a live original must neither follow the application's writes, nor block or repeat them. So it loses
+    /// its foreign keys to live tables, and its triggers are disabled.
+    private TableDescriptor isolated(TableDescriptor table) {
+        List<ForeignKeyDescriptor> keys = new ArrayList<>();
+        for (ForeignKeyDescriptor key : table.foreignKeys()) {
+            if (members.containsKey(key.referencedTable())) {
+                keys.add(key);
+            } else if (table.inheritance().originOf(key.oid()) == 0) {
+                session.notice(
+                        "00000",
+                        "the copy of table \"%s\" has no foreign key \"%s\""
+                                .formatted(table.name(), key.name()));
+            }
+        }
+        List<TriggerDescriptor> triggers = new ArrayList<>();
+        for (TriggerDescriptor trigger : table.triggers()) {
+            if (trigger.state() != TriggerDescriptor.State.DISABLED && !trigger.isClone()) {
+                session.notice(
+                        "00000",
+                        "trigger \"%s\" is disabled in the copy of table \"%s\""
+                                .formatted(trigger.name(), table.name()));
+            }
+            triggers.add(trigger.withState(TriggerDescriptor.State.DISABLED));
+        }
+        return table.withForeignKeys(keys).change().triggers(triggers).build();
+    }
+
+    private void warnOfSequences(SchemaObjects own) {
+        Map<Long, String> behind = new TreeMap<>();
+        for (TableDescriptor table : own.tables().values()) {
+            behind.putAll(
+                    RestoredSequences.behind(table, own.sequences().keySet(), source, session));
+        }
+        behind.values().forEach(name -> RestoredSequences.warn(name, session));
+    }
+
+    /// Makes `reg…` values name the live counterparts of their objects, or else the restored objects.
+    private void translateOids(SchemaObjects own, Renumbering numbers) {
+        Counterparts counterparts = new Counterparts(source, changes.known());
+        StoredOids oids =
+                new StoredOids(
+                        oid -> {
+                            if (past.role(oid) != null) {
+                                return roles.find(oid);
+                            }
+                            Long found = counterparts.oidOf(oid);
+                            return found == null && numbers.has(oid)
+                                    ? (Long) numbers.id(oid)
+                                    : found;
+                        },
+                        session);
+        own.tables().keySet().forEach(old -> oids.translateIn(numbers.id(old)));
     }
 
     /// The owners and grants of the restored objects. Those of a table that still exists count only if they are unchanged:

@@ -547,7 +547,7 @@ public final class SchemaTransaction {
     }
 
     public void put(TableDescriptor table) {
-
+        storageChanges.noteReplaced(overlay.working().table(table.oid()), table);
         CatalogVersions.check(table, manager.env().clusterVersion());
         TableDescriptor stored = table.withBlockedIn(0);
         if (temporary.has(table)) {
@@ -781,7 +781,8 @@ public final class SchemaTransaction {
             }
             publisher.awaitEveryoneAt(overlay.base().version());
             if (ClusterFeature.DESTROYED_STORAGE.isActive(manager.env())) {
-                storageChanges.beforeCommit(overlay.base(), overlay.working(), transaction, reader);
+                storageChanges.beforeCommit(
+                        overlay.base(), overlay.working(), transaction, reader, manager.env());
             }
             result =
                     overlay.writeTo(

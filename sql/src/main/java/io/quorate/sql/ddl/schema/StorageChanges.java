@@ -1,7 +1,9 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
@@ -11,11 +13,13 @@ import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a schema change does to storage that it did not fill itself. Its commit logs the tables that it drops or truncates,
@@ -25,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class StorageChanges {
     private final Set<Long> truncated = new HashSet<>();
     private final Map<Long, RemovalLog.Entry> revived = new TreeMap<>();
+
+    /// The columns that USING clauses have transformed so far, by the storage of the table afterwards. A rollback to a
+    /// savepoint returns the table to an earlier storage, and so to its earlier columns.
+    private final Map<Long, List<Integer>> transformed = new HashMap<>();
 
     /// The earliest time since which adopted storage has been without a name; null if none is adopted.
     private @Nullable Timestamp adoptedSince;
@@ -39,6 +47,30 @@ public final class StorageChanges {
         return truncated.contains(table.oid());
     }
 
+    /// Records that USING clauses computed these columns while the table moved to new storage.
+    public void noteTransformed(TableDescriptor moved, List<Integer> columns) {
+        if (!columns.isEmpty()) {
+            transformed.put(
+                    moved.primary().storage(),
+                    Stream.concat(transformedColumns(moved).stream(), columns.stream())
+                            .distinct()
+                            .sorted()
+                            .toList());
+        }
+    }
+
+    /// Carries the transformed columns of a table over to its next descriptor.
+    void noteReplaced(@Nullable TableDescriptor before, TableDescriptor after) {
+        if (before != null) {
+            noteTransformed(after, transformedColumns(before));
+        }
+    }
+
+    /// The ids of the columns that this transaction has transformed.
+    public List<Integer> transformedColumns(TableDescriptor table) {
+        return transformed.getOrDefault(table.primary().storage(), List.of());
+    }
+
     /// The change names the storage of a dropped table again.
     public void revive(long database, TableDescriptor table, Timestamp droppedAt) {
         revived.put(table.oid(), entry(RemovalLog.Kind.REVIVED, database, table));
@@ -51,7 +83,8 @@ public final class StorageChanges {
     }
 
     /// @param reader sees `before` as the newest version
-    void beforeCommit(Catalog before, Catalog after, Transaction transaction, Transaction reader) {
+    void beforeCommit(
+            Catalog before, Catalog after, Transaction transaction, Transaction reader, Env env) {
         Timestamp readAt = reader.readTimestamp();
         if (adoptedSince != null) {
             Timestamp destroyed = DestroyedStorage.read(reader);
@@ -73,6 +106,19 @@ public final class StorageChanges {
                     entries.add(entry(kind, database, old));
                 }
             }
+            TableDescriptor now = change.after();
+            if (now != null
+                    && !transformedColumns(now).isEmpty()
+                    && ClusterFeature.TRANSFORMED_COLUMNS.isActive(env)) {
+                entries.add(
+                        new RemovalLog.Entry(
+                                RemovalLog.Kind.TRANSFORMED,
+                                after.databaseOfTable(now.oid(), Catalog.SHARED),
+                                now.oid(),
+                                now.schema(),
+                                now.name(),
+                                transformedColumns(now)));
+            }
         }
         if (!entries.isEmpty()) {
             RemovalLog.append(transaction, entries, readAt);
@@ -93,6 +139,7 @@ public final class StorageChanges {
 
     private static RemovalLog.Entry entry(
             RemovalLog.Kind kind, long database, TableDescriptor table) {
-        return new RemovalLog.Entry(kind, database, table.oid(), table.schema(), table.name());
+        return new RemovalLog.Entry(
+                kind, database, table.oid(), table.schema(), table.name(), List.of());
     }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class TemporaryObjects {
     private static final State NOTHING = new State(SchemaObjects.NONE, Map.of());
 
-    private final long database;
+    private long database;
     private final LongSupplier ids;
     private final String namespace;
     private final Set<Long> written = new TreeSet<>();
@@ -109,6 +109,21 @@ public final class TemporaryObjects {
     /// The oid of the session's database.
     public long database() {
         return database;
+    }
+
+    /// Runs work as if the session were connected to another database, so that it can evaluate the definitions there.
+    ///
+    /// @param other one that the session's transaction has created
+    public void inDatabase(long other, Runnable work) {
+        long own = database;
+        database = other;
+        picture = null;
+        try {
+            work.run();
+        } finally {
+            database = own;
+            picture = null;
+        }
     }
 
     /// What this session sees of a catalog: its database, with its temporary objects.

@@ -54,15 +54,6 @@ public final class Settings {
                     SessionRoles.ROLE,
                     SessionRoles.USER);
 
-    /// Release f66b74d9 does not know these, and would refuse each login that has a default for one.
-    private static final Set<String> OF_CLUSTER_VERSION_3 =
-            Set.of(
-                    Configuration.DEFAULT_SETTING,
-                    SENDER_TIMEOUT,
-                    SLOT_KEEP_TIME,
-                    "statement_forwarding",
-                    TEMP_FILE_LIMIT);
-
     private static final Pattern NAME_PART =
             Pattern.compile("[A-Za-z_\\P{ASCII}][\\w$\\P{ASCII}]*");
 
@@ -217,22 +208,6 @@ public final class Settings {
         }
         authorize(name, value);
         return accept(definition, value);
-    }
-
-    /// Throws unless every node of the cluster can apply this default of a role or database.
-    public static void requireStorable(String name, String value, int clusterVersion) {
-        boolean isNew =
-                OF_CLUSTER_VERSION_3.contains(key(name))
-                        || (key(name).equals(REPLICATION_ROLE)
-                                && !value.equalsIgnoreCase("origin"));
-        boolean isCommitLevel = key(name).equals(SYNCHRONOUS_COMMIT) && !value.equals("on");
-        int needed = isCommitLevel ? 4 : isNew ? 3 : 0;
-        if (clusterVersion < needed) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "a default for \"" + name + "\" needs cluster version " + needed)
-                    .withHint("Upgrade all nodes first.");
-        }
     }
 
     /// The value as SHOW prints it; null where there is no such setting.

@@ -18,6 +18,24 @@ import org.junit.jupiter.api.io.TempDir;
 class PartialRestoreTest {
     private static final String FIRST = QuorateSql.DATABASE;
 
+    private static final String NAMED =
+            "CREATE ROLE ann; CREATE SCHEMA s; CREATE SEQUENCE s.q; CREATE TEXT SEARCH CONFIGURATION own (COPY = english)";
+    private static final String NAMING =
+            """
+            CREATE TYPE about AS (t regtype, n regnamespace, r regrole)
+            CREATE FUNCTION folded(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN lower($1);END'
+            CREATE TABLE page (rel regclass PRIMARY KEY, language regconfig, body text, others regclass[], about about)
+            CREATE INDEX ON page USING gin (to_tsvector(language, body))
+            CREATE INDEX ON page (folded(body))
+            INSERT INTO page VALUES ('page', 'own', 'cats', '{page_pkey,NULL,pg_class,s.q}', '(about[],s,ann)')
+            ALTER TABLE page ADD added regproc DEFAULT 'folded'
+            CREATE TABLE link (rel regclass REFERENCES page)
+            INSERT INTO link VALUES ('page')
+            CREATE TABLE parted (rel regclass) PARTITION BY LIST (rel)
+            CREATE TABLE parted_all PARTITION OF parted DEFAULT
+            INSERT INTO parted VALUES ('page')
+            """;
+
     @TempDir private Path directory = Path.of("");
 
     @Test
@@ -29,6 +47,46 @@ class PartialRestoreTest {
         try (BackupCluster target = new BackupCluster(2, 1)) {
             target.client(() -> intoAnother(target, before));
         }
+    }
+
+    @Test
+    void storedOidsNameTheSameObjectsAfterwards() {
+        try (BackupCluster source = new BackupCluster(1, 0)) {
+            source.client(() -> {
+                source.sql("BEGIN; " + NAMED + "; " + NAMING.replace("\n", "; ") + "COMMIT");
+                source.backup(directory, false, Duration.ZERO);
+                source.restorePart(directory, null, new Selection(FIRST, null, "copy", null));
+                source.sql("CREATE DATABASE made TEMPLATE copy");
+                assertNamesAreKept(source, "copy");
+                assertNamesAreKept(source, "made");
+                assertThat(
+                                source.sql(
+                                        0,
+                                        "copy",
+                                        "SELECT count(*) FROM parted; SELECT rel::text FROM link"))
+                        .containsExactly("1", "page");
+                return true;
+            });
+        }
+        try (BackupCluster target = new BackupCluster(2, 1)) {
+            target.client(() -> {
+                target.sql("CREATE TABLE takes_oids (id serial); " + NAMED);
+                target.restorePart(directory, null, new Selection(FIRST, "page", null, null));
+                assertNamesAreKept(target, FIRST);
+                return true;
+            });
+        }
+    }
+
+    private static void assertNamesAreKept(BackupCluster cluster, String database) {
+        assertThat(
+                        cluster.sql(
+                                1,
+                                database,
+                                "ADMIN CHECK TABLE page; UPDATE page SET body = 'dogs'; ADMIN CHECK TABLE page"
+                                        + "; SELECT concat_ws(' ', rel, language, others, about, added) FROM page"
+                                        + " WHERE to_tsvector(language, body) @@ 'dog' AND rel = 'page'::regclass"))
+                .containsExactly("page own {page_pkey,NULL,pg_class,s.q} (about[],s,ann) folded");
     }
 
     private List<String> intoItsOwnCluster(BackupCluster cluster) {

@@ -324,6 +324,83 @@ class FlashbackTest {
                 .isLessThanOrEqualTo(readsToUndoDrop("small", 1));
     }
 
+    @Test
+    void rowsFromBeforeAUsingClauseDoNotReturnToTheirTable() {
+        admin.run(
+                "CREATE TABLE t (id int PRIMARY KEY, price int, gone int) PARTITION BY LIST (id)");
+        admin.run("CREATE TABLE p PARTITION OF t DEFAULT; INSERT INTO t VALUES (1, 5, 0)");
+        String flashback = "FLASHBACK TABLE t AS OF SYSTEM TIME " + now().value();
+        admin.run(
+                "ALTER TABLE t ALTER price TYPE bigint USING price::bigint, ALTER gone TYPE int USING 1");
+        admin.run("ALTER TABLE t DROP gone");
+        String toCents = "ALTER TABLE t ALTER price TYPE bigint USING price * 100; ";
+        admin.run(
+                "BEGIN; SAVEPOINT s; "
+                        + toCents
+                        + "ROLLBACK TO s; COMMENT ON TABLE p IS 'kept'; COMMIT");
+        assertThat(other.ask(flashback + "; TABLE t")).isEqualTo("1|5");
+
+        assertThat(admin.ask("BEGIN; " + toCents + flashback)).isEqualTo("ERROR 55000");
+        admin.run("ROLLBACK; " + toCents + "TRUNCATE t");
+        assertThat(other.ask(flashback)).isEqualTo("ERROR 55000");
+        assertThat(other.ask(flashback + " RENAME TO old; SELECT price FROM old")).isEqualTo("5");
+        admin.run("INSERT INTO t VALUES (1, 500); TRUNCATE t");
+        assertThat(other.ask("FLASHBACK TABLE t TO BEFORE TRUNCATE; TABLE t")).isEqualTo("1|500");
+        admin.run("BEGIN; TRUNCATE t; " + toCents + "COMMIT");
+        assertThat(other.ask("FLASHBACK TABLE t TO BEFORE TRUNCATE")).isEqualTo("ERROR 55000");
+    }
+
+    @Test
+    void aCopyAndTheLiveTablesDoNotAffectEachOther() {
+        admin.run("CREATE TABLE customer (id int PRIMARY KEY); CREATE TABLE audit (id int)");
+        admin.run(
+                "CREATE TABLE invoice (id int REFERENCES customer ON DELETE CASCADE) PARTITION BY LIST (id)");
+        admin.run("CREATE TABLE invoice_all PARTITION OF invoice DEFAULT");
+        admin.run(
+                "CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO audit VALUES (OLD.id);RETURN NULL;END'");
+        admin.run("CREATE TRIGGER log AFTER DELETE ON invoice FOR EACH ROW EXECUTE FUNCTION log()");
+        admin.run("INSERT INTO customer VALUES (1), (2); INSERT INTO invoice VALUES (1), (2)");
+        admin.run("FLASHBACK TABLE invoice AS OF SYSTEM TIME " + now().value() + " RENAME TO old");
+
+        assertThat(other.ask("DELETE FROM customer WHERE id = 1; SELECT count(*) FROM old"))
+                .isEqualTo("2");
+        assertThat(
+                        other.ask(
+                                "TRUNCATE customer, invoice; DELETE FROM old WHERE id = 1; TABLE audit"))
+                .isEqualTo("1");
+        assertThat(admin.notices())
+                .containsExactly(
+                        "the copy of table \"invoice\" has no foreign key \"invoice_id_fkey\"",
+                        "trigger \"log\" is disabled in the copy of table \"invoice\"");
+        assertThat(
+                        other.ask(
+                                "ALTER TABLE old ENABLE TRIGGER log; DELETE FROM old; SELECT sum(id) FROM audit"))
+                .isEqualTo("3");
+    }
+
+    @Test
+    void aSharedSequenceThatWasSetBackGivesAWarning() {
+        admin.run("CREATE SEQUENCE s; CREATE DOMAIN ticket AS int DEFAULT nextval('s')");
+        admin.run("CREATE FUNCTION draw() RETURNS bigint RETURN nextval('s')");
+        for (String column : List.of("int DEFAULT nextval('s')", "ticket", "int DEFAULT draw()")) {
+            for (String change :
+                    List.of("SELECT 1", "ALTER SEQUENCE s RESTART", "SELECT setval('s', 1)")) {
+                admin.run("CREATE TABLE t (id " + column + ")");
+                for (String removal : List.of("TRUNCATE", "DROP")) {
+                    admin.run("INSERT INTO t VALUES (DEFAULT), (DEFAULT)");
+                    admin.run(
+                            "%1$s TABLE t; %2$s; FLASHBACK TABLE t TO BEFORE %1$s"
+                                    .formatted(removal, change));
+                    assertThat(admin.notices())
+                            .as("%s, %s, %s", column, change, removal)
+                            .hasSize(change.equals("SELECT 1") ? 0 : 1)
+                            .allMatch(each -> each.startsWith("sequence \"s\" stands before"));
+                }
+                admin.run("DROP TABLE t");
+            }
+        }
+    }
+
     /// Also checks that no key is written. The table has up to ten regions, so that a scan would take ten reads more.
     private long readsToUndoDrop(String table, int rows) {
         admin.run("CREATE TABLE %s (k int PRIMARY KEY, v int UNIQUE)".formatted(table));

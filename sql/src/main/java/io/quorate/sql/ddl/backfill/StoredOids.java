@@ -1,0 +1,179 @@
+package io.quorate.sql.ddl.backfill;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Renumbering;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypedDatum;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Translates the `reg…` values in copied tables, whose rows were copied as bytes and still have the oids of the source.
+/// A table is rewritten only if one of its values changes.
+public final class StoredOids {
+    private static final long FIRST_USER_OID = 16_384;
+
+    /// The types that can name a user's object.
+    private static final Set<Integer> TYPES =
+            Set.of(
+                    SqlType.REGCLASS.oid(),
+                    SqlType.REGCONFIG.oid(),
+                    SqlType.REGNAMESPACE.oid(),
+                    SqlType.REGPROC.oid(),
+                    SqlType.REGPROCEDURE.oid(),
+                    SqlType.REGROLE.oid(),
+                    SqlType.REGTYPE.oid());
+
+    private final Mapping mapping;
+    private final DdlSession session;
+
+    @FunctionalInterface
+    public interface Mapping {
+        /// The oid that stands for an oid of the source; null if there is no such object.
+        @Nullable Long newOid(long old);
+    }
+
+    public StoredOids(Mapping mapping, DdlSession session) {
+        this.mapping = mapping;
+        this.session = session;
+    }
+
+    /// Translates all tables of a database that this transaction has created.
+    ///
+    /// @param roles gives null for an oid that is not a role's
+    public static void translateDatabase(
+            long database, Renumbering numbers, Mapping roles, DdlSession session) {
+        Schema copy = session.changes().catalog().schema(database);
+        StoredOids oids =
+                new StoredOids(
+                        oid -> numbers.has(oid) ? (Long) numbers.id(oid) : roles.newOid(oid),
+                        session);
+        session.changes()
+                .temporary()
+                .inDatabase(
+                        database,
+                        () -> copy.tables().forEach(table -> oids.translateIn(table.oid())));
+    }
+
+    /// @param tableOid of a table that this transaction has created and filled
+    public void translateIn(long tableOid) {
+        TableDescriptor table =
+                Check.present(session.changes().known().table(tableOid), "it is stored");
+        List<ColumnDescriptor> columns =
+                table.visibleColumns().stream().filter(column -> holdsOids(column.type())).toList();
+        if (columns.isEmpty() || table.isPartitioned()) {
+            return;
+        }
+        Set<ColumnDescriptor> changed = new LinkedHashSet<>();
+        Set<ColumnDescriptor> dangling = new LinkedHashSet<>();
+        Backfill.forEachRow(
+                table,
+                session.changes(),
+                row -> {
+                    for (ColumnDescriptor column : columns) {
+                        translated(
+                                column.type(),
+                                row[table.positionOf(column.id())],
+                                old -> {
+                                    Long oid = mapping.newOid(old);
+                                    if (oid == null) {
+                                        dangling.add(column);
+                                    } else if (oid != old) {
+                                        changed.add(column);
+                                    }
+                                    return null;
+                                });
+                    }
+                });
+        dangling.forEach(
+                column -> warn(column, table, "has OIDs of objects that do not exist here"));
+        // Such an expression may fail for a missing object, and the rows matter more than their
+        // oids.
+        boolean mayFail = dangling.stream().anyMatch(column -> isInIndexExpression(column, table));
+        for (ColumnDescriptor column : List.copyOf(changed)) {
+            if (mayFail || isInPartitionKey(column, table)) {
+                warn(column, table, "keeps its OIDs, although their objects have new ones");
+                changed.remove(column);
+            }
+        }
+        if (!changed.isEmpty()) {
+            TableRewrites.changeValues(
+                    table,
+                    row -> {
+                        for (ColumnDescriptor column : changed) {
+                            int position = table.positionOf(column.id());
+                            row[position] = translated(column.type(), row[position], mapping);
+                        }
+                    },
+                    session);
+        }
+    }
+
+    private static boolean holdsOids(SqlType type) {
+        SqlType element = type.element();
+        return TYPES.contains(type.oid())
+                || (element != null && holdsOids(element))
+                || type.fields().stream().anyMatch(field -> holdsOids(field.type()));
+    }
+
+    private static @Nullable Object translated(
+            SqlType type, @Nullable Object value, Mapping mapping) {
+        if (value instanceof Long oid && oid >= FIRST_USER_OID && TYPES.contains(type.oid())) {
+            return Objects.requireNonNullElse(mapping.newOid(oid), oid);
+        }
+        if (value instanceof SqlArray array && holdsOids(type)) {
+            @Nullable Object[] elements = new Object[array.size()];
+            for (int i = 0; i < elements.length; i++) {
+                Cancellation.step();
+                elements[i] = translated(array.elementType(), array.get(i), mapping);
+            }
+            return array.withElements(array.elementType(), elements);
+        }
+        if (value instanceof List<?> record && type.hasKnownFields()) {
+            return record.stream()
+                    .map(TypedDatum.class::cast)
+                    .map(field ->
+                            new TypedDatum(
+                                    field.name(),
+                                    field.type(),
+                                    translated(field.type(), field.value(), mapping)))
+                    .toList();
+        }
+        return value;
+    }
+
+    private static boolean isInIndexExpression(ColumnDescriptor column, TableDescriptor table) {
+        return table.columns().stream()
+                .filter(ColumnDescriptor::isHidden)
+                .map(ColumnDescriptor::defaultSql)
+                .anyMatch(sql -> sql != null && StoredExpressions.namesColumn(sql, column.name()));
+    }
+
+    /// New values could belong to other partitions.
+    private boolean isInPartitionKey(ColumnDescriptor column, TableDescriptor table) {
+        List<String> keys = new ArrayList<>();
+        Hierarchy.lineage(table, session.changes().known())
+                .forEach(above -> keys.addAll(above.inheritance().keys()));
+        if (table.partitioning() != null) {
+            table.partitioning().allKeys().forEach(keys::add);
+        }
+        return keys.stream().anyMatch(key -> StoredExpressions.namesColumn(key, column.name()));
+    }
+
+    private void warn(ColumnDescriptor column, TableDescriptor table, String problem) {
+        session.warn(
+                "01000",
+                "column \"%s\" of table \"%s\" %s".formatted(column.name(), table.name(), problem));
+    }
+}
