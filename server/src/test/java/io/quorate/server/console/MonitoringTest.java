@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -197,6 +198,32 @@ final class MonitoringTest {
             assertThat(tryLogin("bob", "secret").status()).as(change).isEqualTo(401);
             run(first, "ALTER ROLE bob LOGIN VALID UNTIL 'infinity'");
         }
+    }
+
+    @Test
+    void theRoutesAndMetricsOfRelease030AreServed() throws IOException {
+        Path released = Path.of("src/test/resources/released");
+        String login = logIn("quorate", "secret");
+        for (String route : Files.readAllLines(released.resolve("routes-0.3.0.txt"))) {
+            String body =
+                    route.startsWith("POST")
+                            ? "{\"user\": \"quorate\", \"password\": \"secret\"}"
+                            : "";
+            assertThat(
+                            ServedCluster.send(
+                                            cluster.port(),
+                                            route,
+                                            body,
+                                            login,
+                                            "Content-Type: application/json")
+                                    .status())
+                    .as(route)
+                    .isIn(route.endsWith("/primary") ? List.of(200, 503) : List.of(200));
+        }
+        List<String> served = cluster.get("/metrics").body().lines().toList();
+        assertThat(Files.readAllLines(released.resolve("metrics-0.3.0.txt")))
+                .filteredOn(metric -> !served.contains("# TYPE " + metric))
+                .isEmpty();
     }
 
     @Test

@@ -15,7 +15,9 @@ import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,14 @@ import java.util.stream.Stream;
 record Signatures(SortedMap<String, SortedSet<String>> facts) {
     private static final Pattern PROMISED =
             Pattern.compile("io/quorate/(\\w+|\\w+/api|server/node|embedded/.+)/[^/]+");
+
+    /// A type of `common` is promised if a promised signature names it.
+    private static final Pattern COMMON = Pattern.compile("common/[\\w/$]+");
+
+    /// Enums that gain constants with new features, so a switch over them needs a default.
+    private static final Set<String> GROWING =
+            Set.of("io/quorate/common/error/ErrorCode", "io/quorate/common/env/Shortcut");
+
     private static final String ABSTRACT = "abstract ";
     private static final String INDENT = "  ";
 
@@ -63,11 +73,19 @@ record Signatures(SortedMap<String, SortedSet<String>> facts) {
             classes.put(type.thisClass().asInternalName(), type);
         }
         SortedMap<String, SortedSet<String>> facts = new TreeMap<>();
-        classes.forEach((name, type) -> {
-            if (PROMISED.matcher(name).matches() && isVisible(type, classes)) {
-                facts.put(shortened(name), factsOf(type, classes));
+        Deque<String> open = new ArrayDeque<>();
+        classes.keySet().stream().filter(PROMISED.asMatchPredicate()).forEach(open::add);
+        while (!open.isEmpty()) {
+            String name = open.remove();
+            ClassModel type = classes.get(name);
+            if (type != null && isVisible(type, classes) && !facts.containsKey(shortened(name))) {
+                SortedSet<String> its = factsOf(type, classes);
+                facts.put(shortened(name), its);
+                its.stream()
+                        .flatMap(fact -> COMMON.matcher(fact).results())
+                        .forEach(exposed -> open.add("io/quorate/" + exposed.group()));
             }
-        });
+        }
         return new Signatures(facts);
     }
 
@@ -142,12 +160,7 @@ record Signatures(SortedMap<String, SortedSet<String>> facts) {
                                                 .map(ClassEntry::asInternalName)
                                                 .sorted())));
         if (isEnum) {
-            facts.add(
-                    list(
-                            "constants",
-                            type.fields().stream()
-                                    .filter(field -> field.flags().has(AccessFlag.ENUM))
-                                    .map(field -> field.fieldName().stringValue())));
+            addConstants(type, facts);
         }
         boolean isOpen = !type.flags().has(AccessFlag.FINAL) && permitted.isEmpty();
         if (isOpen) {
@@ -175,6 +188,18 @@ record Signatures(SortedMap<String, SortedSet<String>> facts) {
             }
         }
         return facts;
+    }
+
+    private static void addConstants(ClassModel type, Set<String> facts) {
+        Stream<String> names =
+                type.fields().stream()
+                        .filter(field -> field.flags().has(AccessFlag.ENUM))
+                        .map(field -> field.fieldName().stringValue());
+        if (GROWING.contains(type.thisClass().asInternalName())) {
+            names.forEach(name -> facts.add("constant " + name));
+        } else {
+            facts.add(list("constants", names));
+        }
     }
 
     private static void addField(FieldModel field, Set<String> facts) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A program written against a release keeps compiling and linking: the public types of `embedded`, `server.node` and the
-/// modules' root and `api` packages keep their [Signatures].
+/// modules' root and `api` packages keep their [Signatures], as do the types of `common` that they expose.
 class SignaturesTest {
     private static final Path RECORDED =
             Code.root().resolve("tests/tidy/src/test/resources/signatures");

@@ -8,36 +8,55 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The previous release: the installation that `-Dquorate.release=DIR` names, or one built from the git history.
-final class Release {
-    private static final String COMMIT = "f66b74d9";
+/// A release that upgrades node by node: the installation that a system property names, or with `-Pfull` one built from
+/// the git history.
+enum Release {
+    V0_3_0("8e74db16", 3, "quorate.release"),
+    V0_2_0("f66b74d9", 2, "quorate.olderRelease");
+
     private static final Path CHECKOUT = Path.of("../..");
 
-    /// Kept between runs.
-    private static final Path SOURCES = Path.of("target", "release-" + COMMIT).toAbsolutePath();
+    private final String commit;
+    private final int clusterVersion;
+    private final String property;
 
-    private Release() {}
+    Release(String commit, int clusterVersion, String property) {
+        this.commit = commit;
+        this.clusterVersion = clusterVersion;
+        this.property = property;
+    }
 
-    static String classPath() throws IOException, InterruptedException {
-        String given = System.getProperty("quorate.release");
+    /// The newest that it supports.
+    int clusterVersion() {
+        return clusterVersion;
+    }
+
+    boolean isAskedFor() {
+        return Boolean.getBoolean("quorate.full") || System.getProperty(property) != null;
+    }
+
+    String classPath() throws IOException, InterruptedException {
+        String given = System.getProperty(property);
         Path lib = (given == null ? build() : Path.of(given)).resolve("lib");
-        assertThat(lib).as("the jars of release " + COMMIT).isDirectory();
+        assertThat(lib).as("the jars of release " + commit).isDirectory();
         return lib + "/*";
     }
 
-    private static Path build() throws IOException, InterruptedException {
-        Path built = SOURCES.resolve("built");
+    private Path build() throws IOException, InterruptedException {
+        Path built = sources().resolve("built");
         if (!Files.exists(built)) {
-            Path archive = Files.createDirectories(SOURCES).resolve("sources.tar");
+            Path archive = Files.createDirectories(sources()).resolve("sources.tar");
             assumeTrue(
-                    run(CHECKOUT, "git", "archive", "--output", archive.toString(), COMMIT),
+                    run(CHECKOUT, "git", "archive", "--output", archive.toString(), commit),
                     "the git history lacks "
-                            + COMMIT
-                            + "; fetch it, or give -Dquorate.release=DIR");
-            Subprocess.run("tar", "-xf", archive.toString(), "-C", SOURCES.toString());
+                            + commit
+                            + "; fetch it, or give -D"
+                            + property
+                            + "=DIR");
+            Subprocess.run("tar", "-xf", archive.toString(), "-C", sources().toString());
             assertThat(
                             run(
-                                    SOURCES,
+                                    sources(),
                                     "mvn",
                                     "-B",
                                     "-ntp",
@@ -51,11 +70,11 @@ final class Release {
                     .isTrue();
             Files.createFile(built);
         }
-        return SOURCES.resolve("server/target/quorate");
+        return sources().resolve("server/target/quorate");
     }
 
     /// Whether the command succeeds. It has no time limit, since Maven may have to download plugins.
-    private static boolean run(Path directory, String... command)
+    private boolean run(Path directory, String... command)
             throws IOException, InterruptedException {
         return new ProcessBuilder(command)
                         .directory(directory.toFile())
@@ -66,7 +85,12 @@ final class Release {
                 == 0;
     }
 
-    private static Path log() {
-        return SOURCES.resolve("build.log");
+    private Path log() {
+        return sources().resolve("build.log");
+    }
+
+    /// Kept between runs.
+    private Path sources() {
+        return Path.of("target", "release-" + commit).toAbsolutePath();
     }
 }

@@ -1,7 +1,9 @@
 package io.quorate.tests.cluster.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tests.cluster.GrowingCluster;
 import io.quorate.tests.cluster.Sql;
@@ -15,12 +17,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Upgrades three node processes of the previous [Release] one by one, as docs/cluster.md describes. A [Workload]
+/// Upgrades three node processes of an earlier [Release] one by one, as docs/cluster.md describes. A [Workload]
 /// writes throughout, and each mix of releases serves all of [Traffic].
 @EnabledIf("isAskedFor")
 final class RollingUpgradeTest {
@@ -31,19 +35,18 @@ final class RollingUpgradeTest {
     private static final String TROUBLE =
             ".*( ERROR |peer connection dropped|CorruptBytes|does not serve).*";
 
-    private final String old = Release.classPath();
     private final Path directory;
     private final GrowingCluster cluster;
     private final List<String> urls;
 
-    RollingUpgradeTest(@TempDir Path directory) throws IOException, InterruptedException {
+    RollingUpgradeTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
         cluster = new GrowingCluster(directory, NODES.size());
         urls = NODES.stream().map(cluster::url).toList();
     }
 
     static boolean isAskedFor() {
-        return Boolean.getBoolean("quorate.full") || System.getProperty("quorate.release") != null;
+        return Stream.of(Release.values()).anyMatch(Release::isAskedFor);
     }
 
     @AfterEach
@@ -52,7 +55,20 @@ final class RollingUpgradeTest {
     }
 
     @Test
-    void oldAndNewNodesServeTogetherUntilTheVersionRises() throws Exception {
+    void nodesOf030ServeWithNewOnesUntilTheVersionRises() throws Exception {
+        upgradeFrom(Release.V0_3_0);
+    }
+
+    @Test
+    void nodesOf020ServeWithNewOnesUntilTheVersionRises() throws Exception {
+        upgradeFrom(Release.V0_2_0);
+    }
+
+    private void upgradeFrom(Release release) throws Exception {
+        assumeTrue(release.isAskedFor());
+        String old = release.classPath();
+        int from = release.clusterVersion();
+        int to = VersionRange.SUPPORTED.newest();
         for (int node : NODES) {
             start(node, old);
         }
@@ -68,23 +84,23 @@ final class RollingUpgradeTest {
 
             // A node that stops hands over what it leads, so an old node leads the oracle here.
             restart(1, NEW);
-            serves(traffic, workload, 2, "3", "2", "2");
+            serves(traffic, workload, to, from, from);
             GrowingCluster.command("backup", backups, "--incremental", "--url", cluster.url(2));
 
             // New nodes lead the oracle, and rebuild an old one from their snapshots.
             restart(2, NEW);
             rebuild(3, old);
-            serves(traffic, workload, 2, "3", "3", "2");
+            serves(traffic, workload, to, to, from);
             GrowingCluster.command("backup", backups, "--incremental", "--url", cluster.url(1));
             Subprocess.run(0, GrowingCluster.process(old, List.of("restore", backups, "--check")));
 
             // The old release opens a directory that the new one has written.
             restart(1, old);
-            serves(traffic, workload, 2, "2", "3", "2");
+            serves(traffic, workload, from, to, from);
 
             restart(1, NEW);
             restart(3, NEW);
-            serves(traffic, workload, 3, "3", "3", "3");
+            serves(traffic, workload, to, to, to);
             workload.stop();
             workload.check(cluster.url(3));
         } catch (AssertionError | SQLException failure) {
@@ -98,22 +114,24 @@ final class RollingUpgradeTest {
         stopsVisibly(2);
         start(2, old);
         assertThat(cluster.awaitExit(2)).isEqualTo(1);
-        assertThat(cluster.said(2)).contains("the cluster runs at version 3");
+        assertThat(cluster.said(2)).contains("the cluster runs at version " + to);
     }
 
     /// @param newest the newest cluster version of each node's release
-    private void serves(Traffic traffic, Workload workload, int version, String... newest) {
+    private void serves(Traffic traffic, Workload workload, int... newest) {
+        int version = IntStream.of(newest).min().orElseThrow();
+        List<String> releases = IntStream.of(newest).mapToObj(String::valueOf).toList();
         for (String url : urls) {
             Await.until(
-                    url + " sees the releases " + List.of(newest) + " at version " + version,
+                    url + " sees the releases " + releases + " at version " + version,
                     () ->
-                            nodes(url, "max_version").equals(List.of(newest))
+                            nodes(url, "max_version").equals(releases)
                                     && nodes(url, "cluster_version")
                                             .equals(
                                                     Collections.nCopies(
                                                             NODES.size(), "" + version)));
         }
-        traffic.run();
+        traffic.run(version);
         workload.awaitWrites(50);
         NODES.forEach(this::assertNoTrouble);
     }

@@ -2,6 +2,7 @@ package io.quorate.tests.cluster.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.tests.cluster.Await;
 import io.quorate.tools.bank.SqlStates;
 import java.sql.SQLException;
@@ -23,6 +24,9 @@ final class Traffic {
     /// Those that [#definitions] has filled.
     private final List<String> schemas = new ArrayList<>();
 
+    /// Those that [#routines] has filled.
+    private final List<String> routineSchemas = new ArrayList<>();
+
     private int names;
 
     @FunctionalInterface
@@ -42,7 +46,7 @@ final class Traffic {
         }
     }
 
-    void run() {
+    void run(int clusterVersion) {
         onEachNode("placement", Traffic::placement);
         onEachNode("transactions", Traffic::transactions);
         onEachNode("row locks", Traffic::rowLocks);
@@ -56,6 +60,20 @@ final class Traffic {
         onEachNode("roles and databases", this::rolesAndDatabases);
         onEachNode("definitions", this::definitions);
         onEachNode("earlier definitions", this::earlierDefinitions);
+        if (ClusterFeature.ROUTINES.isActiveAt(clusterVersion)) {
+            onEachNode("routines", this::routines);
+            onEachNode("earlier routines", this::earlierRoutines);
+            onEachNode("flashback", this::flashback);
+            onEachNode("change feed", this::changeFeed);
+        }
+        String outcome =
+                ClusterFeature.COMMIT_LEVELS.isActiveAt(clusterVersion) ? Client.SUCCESS : "0A000";
+        onEachNode(
+                "a default of version 4",
+                (a, _) ->
+                        expect(
+                                a.sqlState("ALTER ROLE quorate SET synchronous_commit = off"),
+                                outcome));
     }
 
     private void onEachNode(String name, Step step) {
@@ -280,6 +298,72 @@ final class Traffic {
             b.run("ADMIN CHECK TABLE %1$s.item, %1$s.part".formatted(schema));
         }
         a.run("ADMIN CHECK TABLE account");
+    }
+
+    private void routines(Client a, Client b) throws SQLException {
+        String schema = newName();
+        a.run(
+                "BEGIN",
+                "CREATE SCHEMA " + schema,
+                "SET search_path = " + schema,
+                "CREATE FUNCTION twice(n int) RETURNS int IMMUTABLE RETURN 2 * n",
+                "CREATE TABLE counter (id int PRIMARY KEY, n int DEFAULT twice(0), words tsvector DEFAULT 'a b')",
+                "CREATE TABLE audit (id int REFERENCES counter)",
+                "CREATE INDEX ON counter (twice(n))",
+                "CREATE INDEX ON counter USING gin (words)",
+                "CREATE POLICY low ON counter USING (twice(id) < 9)",
+                "CREATE FUNCTION bump(k int) RETURNS int BEGIN ATOMIC UPDATE counter SET n = n + 1 WHERE id = k RETURNING n; END",
+                "CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO audit VALUES (NEW.id); RETURN NEW; END'",
+                "CREATE TRIGGER log BEFORE UPDATE ON counter FOR EACH ROW EXECUTE FUNCTION log()",
+                "INSERT INTO counter VALUES (1)",
+                "COMMIT");
+        b.run("SET search_path = " + schema);
+        assertThat(b.value("SELECT bump(1)")).isEqualTo("1");
+        routineSchemas.add(schema);
+    }
+
+    /// Calls what any release defined, often enough for the statement to be forwarded.
+    private void earlierRoutines(Client a, Client b) throws SQLException {
+        for (String schema : routineSchemas) {
+            a.run("SET search_path = " + schema, "SELECT bump(1)");
+            for (int run = 0; run < 3; run++) {
+                a.run(
+                        "INSERT INTO counter VALUES (1) ON CONFLICT (id) DO UPDATE SET n = counter.n + 1");
+            }
+            b.run("SET search_path = " + schema, "ADMIN CHECK TABLE counter");
+            assertThat(
+                            b.value(
+                                    "SELECT n - (SELECT count(*) FROM audit) FROM counter WHERE words @@ 'a'"))
+                    .isEqualTo("0");
+        }
+    }
+
+    private void flashback(Client a, Client b) throws SQLException {
+        String table = newName();
+        a.run(
+                "CREATE TABLE %s AS SELECT 1 AS n".formatted(table),
+                "ALTER TABLE %s ALTER n TYPE bigint USING n * 100".formatted(table),
+                "DROP TABLE " + table);
+        b.run("FLASHBACK TABLE %s TO BEFORE DROP".formatted(table));
+        assertThat(a.value("TABLE " + table)).isEqualTo("100");
+    }
+
+    private void changeFeed(Client a, Client b) throws SQLException {
+        String name = newName();
+        a.run(
+                "CREATE TABLE %s (id int PRIMARY KEY)".formatted(name),
+                "CREATE PUBLICATION %1$s FOR TABLE %1$s".formatted(name),
+                "SELECT pg_create_logical_replication_slot('%s', 'pgoutput')".formatted(name),
+                "INSERT INTO %s VALUES (1)".formatted(name));
+        assertThat(
+                        b.value(
+                                """
+                                SELECT string_agg(chr(get_byte(data, 0)), '') FROM pg_logical_slot_get_binary_changes(
+                                    '%1$s', NULL, NULL, 'proto_version', '1', 'publication_names', '%1$s')
+                                """
+                                        .formatted(name)))
+                .isEqualTo("BRIC");
+        b.run("SELECT pg_drop_replication_slot('%s')".formatted(name));
     }
 
     /// Starts a statement, and returns once it waits for the blocker.
