@@ -1,8 +1,9 @@
 package io.quorate.sql.exec;
 
+import java.util.ArrayList;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DeferredChecks;
-import io.quorate.sql.exec.dml.ConstraintChecker;
+import io.quorate.sql.exec.dml.AfterEvents;
 import io.quorate.sql.exec.expression.PlanCompiler;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.plan.PlanNode;
@@ -17,33 +18,24 @@ import java.util.TreeMap;
 public final class DeferredChecker {
     private DeferredChecker() {}
 
-    /// For COMMIT.
-    public static void checkAll(DeferredChecks deferred, ExecutionContext context) {
-        check(deferred.all(), context);
-    }
-
-    /// For SET CONSTRAINTS … IMMEDIATE.
-    public static void checkImmediate(DeferredChecks deferred, ExecutionContext context) {
-        check(deferred.immediate(), context);
-        deferred.removeImmediate();
-    }
-
     /// The checks come from many plans. Only NO ACTION is deferrable, so all that they run is the search for
     /// referring rows, and the index expressions that the error of an exclusion constraint shows.
-    private static void check(ConstraintChecks checks, ExecutionContext context) {
+    public static void check(List<ConstraintChecks.Pending> pending, ExecutionContext context) {
+        ConstraintChecks checks = new ConstraintChecks(null);
         Set<PlanNode> searches = Collections.newSetFromMap(new IdentityHashMap<>());
-        List<PlanNode> plans =
-                checks.gone().stream()
-                        .map(gone -> gone.dependent().rows())
-                        .filter(searches::add)
-                        .toList();
+        List<PlanNode> plans = new ArrayList<>();
         Map<Long, PlanNode.ChangedTable> excluding = new TreeMap<>();
-        checks.distinct().stream()
-                .filter(check -> check.index().isExclusion())
-                .forEach(check -> excluding.put(check.constraintOid(), check.table()));
+        for (ConstraintChecks.Pending check : pending) {
+            checks.add(check);
+            if (check instanceof ConstraintChecks.Gone gone && searches.add(gone.dependent().rows())) {
+                plans.add(gone.dependent().rows());
+            } else if (check instanceof ConstraintChecks.Distinct row && row.index().isExclusion()) {
+                excluding.put(row.constraintOid(), row.table());
+            }
+        }
         List<PlanNode.GeneratedColumn> generated =
                 excluding.values().stream().flatMap(table -> table.generated().stream()).toList();
-        ConstraintChecker.checkQueued(
+        AfterEvents.runQueued(
                 Operators.frame(
                         context.withoutDeferral(), PlanCompiler.compile(plans, generated), checks));
     }

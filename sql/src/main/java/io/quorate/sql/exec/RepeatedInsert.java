@@ -5,7 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.dml.ChangeOperator;
-import io.quorate.sql.exec.dml.ConstraintChecker;
+import io.quorate.sql.exec.dml.AfterEvents;
 import io.quorate.sql.exec.dml.LoadingInsert;
 import io.quorate.sql.exec.dml.Triggers;
 import io.quorate.sql.exec.load.TableLoad;
@@ -47,7 +47,7 @@ public final class RepeatedInsert {
 
     /// Looks for what the rows so far refer to in other tables.
     public void endBatch(ExecutionContext context) {
-        ConstraintChecker.checkOtherTables(frame(context));
+        AfterEvents.endBatch(frame(context));
         if (checks.size() > ConstraintChecks.PENDING_MAX) {
             throw new QuorateException(
                             ErrorCode.OUT_OF_MEMORY,
@@ -61,7 +61,7 @@ public final class RepeatedInsert {
     /// Runs the remaining checks.
     public void finish(ExecutionContext context) {
         Triggers.beginInsert((PlanNode.Insert) plan.physical().root(), frame(context));
-        ConstraintChecker.checkStatement(frame(context));
+        AfterEvents.endStatement(frame(context));
     }
 
     private Frame frame(ExecutionContext context) {

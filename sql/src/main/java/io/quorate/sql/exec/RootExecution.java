@@ -3,7 +3,7 @@ package io.quorate.sql.exec;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.exec.dml.ChangeOperator;
-import io.quorate.sql.exec.dml.ConstraintChecker;
+import io.quorate.sql.exec.dml.AfterEvents;
 import io.quorate.sql.exec.row.CommonOperators;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
@@ -86,7 +86,7 @@ final class RootExecution implements Execution {
                 with.finish();
             }
             run.finishChanges();
-            ConstraintChecker.checkStatement(frame);
+            AfterEvents.endStatement(frame);
             close();
         } else {
             returned++;

@@ -14,8 +14,9 @@ public interface TriggerHost {
     /// Calls the trigger's function, and returns its row or null.
     @Nullable Object fire(TriggerCall call);
 
-    /// Runs the action of a foreign key with the privileges of the owner of the table that it changes.
-    <T> T asOwnerOf(long tableOid, Supplier<T> action);
+    /// Runs the action of a foreign key with the privileges of the owner of the table that it changes. It counts in
+    /// `pg_trigger_depth()`.
+    <T> T runReferentialAction(long tableOid, Supplier<T> action);
 
     /// Whether `session_replication_role` is `replica`.
     boolean isReplica();

@@ -322,7 +322,7 @@ final class DelegateRun {
             throw SchemaPin.schemaChanged();
         }
         if (!parts.notices().take().isEmpty()
-                || !transactions.deferred().triggers().isEmpty()
+                || transactions.deferred().hasTriggers()
                 || (leaf != null && leaf.bytes() > BYTES_MAX)) {
             throw GatewayOnly.error();
         }

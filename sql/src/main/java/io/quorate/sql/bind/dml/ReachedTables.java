@@ -1,5 +1,6 @@
 package io.quorate.sql.bind.dml;
 
+import java.util.Comparator;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.BoundStatement;
@@ -155,6 +156,8 @@ final class ReachedTables {
                 open.add(reference.table());
             }
         }
+        // Actions run in the order in which their constraints were created.
+        dependents.sort(Comparator.comparingLong(each -> each.key().oid()));
         return dependents;
     }
 

@@ -1,5 +1,11 @@
 package io.quorate.sql.exec.constraint;
 
+import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.nested.TriggerCall;
+import io.quorate.common.check.Check;
+import java.util.function.Predicate;
+import java.util.ArrayList;
+import java.util.List;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
@@ -27,18 +33,26 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The foreign key and uniqueness checks that a statement queues while it writes. They run at its end, as SQL
-/// requires, unless [DeferredChecks] keeps them until the commit.
+/// The foreign key and uniqueness checks that a statement queues while it writes. They run at its end, among its
+/// AFTER triggers, unless [DeferredChecks] keeps them until the commit.
+///
+/// PostgreSQL runs these checks as internal triggers, and fires the triggers of a row in the order of their names. Each
+/// check has the same position here.
 public final class ConstraintChecks {
 
     /// The most checks that a transaction may have pending.
     public static final long PENDING_MAX = 5_000_000;
 
+    // The prefixes of the names of PostgreSQL's internal triggers.
+    private static final String ACTION_TRIGGER = "RI_ConstraintTrigger_a_";
+    private static final String REFERENCE_TRIGGER = "RI_ConstraintTrigger_c_";
+    private static final String UNIQUE_TRIGGER = "Unique_ConstraintTrigger_";
+
     /// Null until the statement meets a table with triggers.
     private @Nullable TriggerQueue triggers;
 
     /// A check of one row against one constraint.
-    sealed interface Pending {
+    public sealed interface Pending extends DeferredChecks.Event {
         PlanNode.ChangedTable table();
 
         long constraintOid();
@@ -111,14 +125,34 @@ public final class ConstraintChecks {
         }
     }
 
-    private final Deque<Referring> referring = new ArrayDeque<>();
-    private final Deque<Gone> gone = new ArrayDeque<>();
-    private final Deque<Distinct> distinct = new ArrayDeque<>();
+    /// A check and its position among the triggers.
+    static final class Queued {
+        final Pending check;
 
-    /// The row keys of `referring`; built when a row first moves to another key.
+        /// The number of the first event of the [TriggerQueue] that follows it.
+        long position;
+
+        /// Whether it follows all triggers of its row, whatever their names.
+        private boolean isLastOfRow;
+
+        private Queued(Pending check, long position) {
+            this.check = check;
+            this.position = position;
+        }
+    }
+
+    private final List<Queued> queue = new ArrayList<>(0);
+
+    // Indexes into the queue: the first check of the current row, of the next round, and of COPY's next batch.
+    private int rowStart;
+    private int roundStart;
+    private int batchStart;
+
+    private boolean hasTriggerBeforeReferences;
+
+    /// The keys of the referring rows in the queue; built when a row first moves to another key.
     private @Nullable Set<ByteSlice> referringKeys;
 
-    /// Of the checks that were queued since the queues were last empty.
     private long queuedBytes;
 
     /// Null if the statement defers nothing, and no statement writes inside it.
@@ -141,17 +175,55 @@ public final class ConstraintChecks {
     }
 
     private void queue(Pending check) {
-        queuedBytes = (size() == 0 ? 0 : queuedBytes) + bytesOf(check);
+        queuedBytes += bytesOf(check);
         StatementMemory.need(queuedBytes);
         add(check);
     }
 
-    void add(Pending check) {
-        switch (check) {
-            case Referring each -> referring.add(each);
-            case Gone each -> gone.add(each);
-            case Distinct each -> distinct.add(each);
+    /// Queues a check whose memory is counted already.
+    public void add(Pending check) {
+        queue.add(new Queued(check, triggers == null ? 0 : triggers.nextNumber()));
+    }
+
+    /// Starts a row whose checks are ordered among its AFTER triggers.
+    public void beginRow() {
+        rowStart = queue.size();
+    }
+
+    /// Queues an AFTER trigger of the current row, once that is written. The row's triggers come in firing order.
+    public void addTrigger(TriggerCall call) {
+        TriggerQueue events = Check.present(triggers, "the table has triggers");
+        for (Queued each : queue.subList(rowStart, queue.size())) {
+            if (each.position == events.nextNumber() && (each.isLastOfRow || precedes(call, each.check))) {
+                each.position++;
+                hasTriggerBeforeReferences |= each.check instanceof Referring;
+            }
         }
+        events.add(call);
+    }
+
+    private static boolean precedes(TriggerCall call, Pending check) {
+        if (call.table().oid() != check.table().rows().table().oid()) {
+            // A row that changes its partition is deleted first, and then inserted.
+            return call.event() == TriggerDescriptor.Event.DELETE;
+        }
+        String name = switch (check) {
+            case Gone _ -> ACTION_TRIGGER;
+            case Referring _ -> REFERENCE_TRIGGER;
+            case Distinct _ -> UNIQUE_TRIGGER;
+        };
+        return call.trigger().name().compareTo(name) <= 0;
+    }
+
+    /// Whether a trigger fires before the rows are locked that its own row refers to.
+    static boolean precedesReferences(TriggerDescriptor trigger) {
+        return trigger.name().compareTo(REFERENCE_TRIGGER) <= 0;
+    }
+
+    /// Whether referenced rows may be locked ahead of their checks. A trigger that precedes those may take a stronger lock
+    /// first, and two transactions that both upgrade their locks would deadlock.
+    public boolean mayLockAhead() {
+        return !hasTriggerBeforeReferences;
     }
 
     /// A row has an entry in an index that takes the same values twice, for a constraint that does not.
@@ -183,13 +255,6 @@ public final class ConstraintChecks {
             @Nullable Object[] oldRow,
             @Nullable Object[] newRow) {
         TableDescriptor descriptor = table.rows().table();
-        for (TableKeys.Reference reference : table.keys().references()) {
-            // A pending check finds its row by key, so it has to follow a row that moves.
-            if (differ(descriptor, oldRow, newRow, reference.positions())
-                    || (!oldKey.equals(newKey) && hasPendingCheck(oldKey))) {
-                refer(table, reference, newKey, newRow);
-            }
-        }
         for (TableKeys.Dependent dependent : table.keys().dependents()) {
             if (hasAll(oldRow, dependent.referenced())
                     && (differ(descriptor, oldRow, newRow, dependent.referenced())
@@ -200,6 +265,13 @@ public final class ConstraintChecks {
                                 dependent,
                                 only(oldRow, dependent.referenced()),
                                 only(newRow, dependent.referenced())));
+            }
+        }
+        for (TableKeys.Reference reference : table.keys().references()) {
+            // A pending check finds its row by key, so it has to follow a row that moves.
+            if (differ(descriptor, oldRow, newRow, reference.positions())
+                    || (!oldKey.equals(newKey) && hasPendingCheck(oldKey))) {
+                refer(table, reference, newKey, newRow);
             }
         }
     }
@@ -224,6 +296,7 @@ public final class ConstraintChecks {
                                 dependent,
                                 only(oldRow, dependent.referenced()),
                                 stays ? only(newRow, dependent.referenced()) : null));
+queue.getLast().isLastOfRow = stays;
             }
         }
     }
@@ -234,10 +307,8 @@ public final class ConstraintChecks {
 
     boolean hasReferringRow(ByteSlice rowKey) {
         if (referringKeys == null) {
-            referringKeys =
-                    referring.stream()
-                            .map(Referring::rowKey)
-                            .collect(Collectors.toCollection(TreeSet::new));
+referringKeys = new TreeSet<>();
+for (Queued each : queue) { if (each.check instanceof Referring row) { referringKeys.add(row.rowKey()); } }
         }
         return referringKeys.contains(rowKey);
     }
@@ -326,7 +397,7 @@ public final class ConstraintChecks {
     }
 
     public int size() {
-        return referring.size() + gone.size() + distinct.size();
+        return queue.size();
     }
 
     public static QuorateException violation(
@@ -344,29 +415,53 @@ public final class ConstraintChecks {
                                 table.schema(), table.name(), reference.key().name()));
     }
 
-    public Deque<Referring> referring() {
-        return referring;
+    /// Drops the checks and actions of foreign keys that were queued since the last batch.
+    public void dropForeignKeys() {
+        removeFromBatch(check -> !(check instanceof Distinct));
     }
 
-    public Deque<Gone> gone() {
-        return gone;
+    /// The checks that were queued since the last [#endBatch].
+    public List<Pending> batch() {
+        return queue.subList(batchStart, queue.size()).stream().map(each -> each.check).toList();
     }
 
-    public Deque<Distinct> distinct() {
-        return distinct;
+    /// Removes the checks of the batch that are done. The others wait for the end of the statement.
+    public void endBatch(Predicate<Pending> isDone) {
+        removeFromBatch(isDone);
+        batchStart = queue.size();
     }
 
-    /// The triggers that fire after these checks.
+    private void removeFromBatch(Predicate<Pending> isRemoved) {
+        queuedBytes -= batch().stream().filter(isRemoved).mapToLong(ConstraintChecks::bytesOf).sum();
+        queue.subList(batchStart, queue.size()).removeIf(each -> isRemoved.test(each.check));
+        referringKeys = null;
+    }
+
+    /// Takes the checks and triggers that were queued since the last round; null if there are none.
+    public @Nullable EventRound nextRound() {
+        TriggerQueue.Round events = triggers == null ? null : triggers.nextRound();
+        if (events == null && roundStart == queue.size()) {
+            return null;
+        }
+        EventRound round = new EventRound(queue.subList(roundStart, queue.size()), events);
+        roundStart = queue.size();
+        return round;
+    }
+
+    /// The statement's AFTER triggers.
     public TriggerQueue triggers(Workspace workspace) {
-        TriggerQueue queue = triggers == null ? new TriggerQueue(workspace) : triggers;
-        triggers = queue;
-        return queue;
+        if (triggers == null) {
+            triggers = new TriggerQueue(workspace);
+        }
+        return triggers;
     }
 
-    /// Null if the statement has met no triggers.
-    public @Nullable TriggerQueue takeTriggers() {
-        TriggerQueue queue = triggers;
-        triggers = null;
-        return queue;
+    /// Whether the statement has met a table with triggers.
+    public boolean hasTriggers() {
+        return triggers != null;
+    }
+
+    public boolean hasDeferrableTriggers() {
+        return triggers != null && triggers.hasDeferrable();
     }
 }

@@ -1,5 +1,12 @@
 package io.quorate.sql.exec.constraint;
 
+import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
+import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.nested.TriggerCall;
+import io.quorate.common.env.Cancellation;
+import java.util.function.Consumer;
+import java.util.BitSet;
+import java.util.Arrays;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
@@ -25,11 +32,25 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction's pending checks of deferred constraints, and which constraints are deferred. The checks run
+/// A transaction's queue of deferred checks and triggers, and which constraints are deferred. They run in their order
 /// at commit or at SET CONSTRAINTS … IMMEDIATE, against the rows as they are then. For one thread.
 public final class DeferredChecks {
-    /// Marks share a prefix of this list, so checks are removed by replacing it.
-    private List<ConstraintChecks.Pending> pending = new ArrayList<>();
+    /// The size of a firing without its rows.
+    private static final long FIRING_BYTES = 64;
+
+    /// An entry of the queue.
+    sealed interface Event permits Pending, Firing, Removed {}
+
+    private record Firing(TriggerCall call) implements Event {}
+
+    /// Keeps the indexes of the later events while a round runs.
+    private record Removed() implements Event {}
+
+    /// Marks share a prefix of this list, so events are removed by replacing it.
+    private List<Event> pending = new ArrayList<>();
+
+    /// The indexes of the events in running rounds. A trigger can start another round with SET CONSTRAINTS.
+    private final BitSet claimed = new BitSet(0);
 
     /// The keys of the referring rows among the first `indexed` pending checks.
     private final Set<ByteSlice> referringKeys = new TreeSet<>();
@@ -42,7 +63,6 @@ public final class DeferredChecks {
     /// Kept until the transaction ends or rolls back, since savepoints keep checks that are done.
     private final Reservation memory;
 
-    private final DeferredTriggers triggers;
 
     private @Nullable Boolean allDeferred;
     private Map<Long, Boolean> deferred = Map.of();
@@ -52,10 +72,9 @@ public final class DeferredChecks {
 
     /// The pending checks and constraint modes at a savepoint.
     public static final class Mark {
-        private final List<ConstraintChecks.Pending> pending;
+        private final List<Event> pending;
         private final int count;
         private final int runningCount;
-        private final DeferredTriggers.Mark triggers;
         private final long bytes;
         private final @Nullable Boolean allDeferred;
         private final Map<Long, Boolean> deferred;
@@ -64,7 +83,6 @@ public final class DeferredChecks {
             pending = of.pending;
             count = pending.size();
             runningCount = of.running.size();
-            triggers = of.triggers.mark();
             bytes = of.memory.bytes();
             allDeferred = of.allDeferred;
             deferred = of.deferred;
@@ -73,11 +91,6 @@ public final class DeferredChecks {
 
     public DeferredChecks(MemoryAccount account) {
         memory = account.open("the queue of deferred constraint checks");
-        triggers = new DeferredTriggers(memory);
-    }
-
-    public DeferredTriggers triggers() {
-        return triggers;
     }
 
     public Mark mark() {
@@ -88,14 +101,13 @@ public final class DeferredChecks {
         mark.pending.subList(mark.count, mark.pending.size()).clear();
         replace(mark.pending);
         running.subList(Math.min(mark.runningCount, running.size()), running.size()).clear();
-        triggers.rollbackTo(mark.triggers);
         memory.resize(mark.bytes);
         allDeferred = mark.allDeferred;
         deferred = mark.deferred;
     }
 
-    private void replace(List<ConstraintChecks.Pending> checks) {
-        pending = checks;
+    private void replace(List<Event> events) {
+        pending = events;
         referringKeys.clear();
         indexed = 0;
     }
@@ -129,7 +141,6 @@ public final class DeferredChecks {
     /// The transaction is over.
     public void clear() {
         memory.release();
-        triggers.clear();
         running.clear();
         replace(new ArrayList<>());
         isPartial = false;
@@ -139,6 +150,10 @@ public final class DeferredChecks {
 
     public boolean isEmpty() {
         return pending.isEmpty();
+    }
+
+    public boolean hasTriggers() {
+        return pending.stream().anyMatch(Firing.class::isInstance);
     }
 
     /// Whether SET CONSTRAINTS has changed nothing.
@@ -151,14 +166,14 @@ public final class DeferredChecks {
         isPartial = hasOthersElsewhere;
     }
 
-    /// The checks that were added since a mark, for [#addEncoded] on the gateway.
+    /// The checks that were added since a mark, for [#addEncoded] on the gateway. No trigger may be queued.
     public ByteSlice encodeSince(Mark mark) {
         if (mark.count == pending.size()) {
             return ByteSlice.EMPTY;
         }
         ByteWriter out = new ByteWriter();
         pending.subList(mark.count, pending.size())
-                .forEach(check -> PendingCodec.write(check, out));
+                .forEach(check -> PendingCodec.write((Pending) check, out));
         return out.intoSlice();
     }
 
@@ -166,18 +181,18 @@ public final class DeferredChecks {
     public void addEncoded(ByteSlice encoded, PlanNode plan) {
         if (encoded.length() > 0) {
             Map<Long, PlanNode.ChangedTable> tables = PendingCodec.tablesOf(plan);
-            List<ConstraintChecks.Pending> checks = new ArrayList<>();
             for (ByteReader in = new ByteReader(encoded); in.remaining() > 0; ) {
-                checks.add(PendingCodec.read(in, tables));
+                add(PendingCodec.read(in, tables));
             }
-            takeFrom(checks);
         }
     }
 
     /// Whether checks or triggers are pending for rows of a table.
     public boolean concerns(long tableOid) {
-        return pending.stream().anyMatch(check -> check.table().rows().table().oid() == tableOid)
-                || triggers.concerns(tableOid);
+        return pending.stream().anyMatch(event -> switch (event) {
+case Pending check -> check.table().rows().table().oid() == tableOid;
+case Firing firing -> firing.call().table().oid() == tableOid;
+case Removed _ -> false; });
     }
 
     /// Removes the checks of constraints that a statement has dropped.
@@ -190,7 +205,7 @@ public final class DeferredChecks {
             table.foreignKeys().forEach(key -> constraints.add(key.oid()));
             table.indexes().forEach(index -> constraints.add(index.oid()));
         }
-        retain(check -> constraints.contains(check.constraintOid()));
+        remove(indexesOf(event -> event instanceof Pending check && !constraints.contains(check.constraintOid())));
     }
 
     /// After a schema change, points the checks of foreign keys at the other table as it is now. Its rows may have moved to
@@ -202,14 +217,29 @@ public final class DeferredChecks {
             return;
         }
         CheckReplanner replanner = new CheckReplanner(changed.get(), planning);
-        if (pending.stream().anyMatch(replanner::isOutdated)) {
-            replace(new ArrayList<>(pending.stream().map(replanner::current).toList()));
+        if (pending.stream().anyMatch(event -> event instanceof Pending check && replanner.isOutdated(check))) {
+            replace(new ArrayList<>(pending));
+            pending.replaceAll(event -> event instanceof Pending check ? replanner.current(check) : event);
         }
     }
 
-    private void retain(Predicate<ConstraintChecks.Pending> isKept) {
-        if (!pending.stream().allMatch(isKept)) {
-            replace(new ArrayList<>(pending.stream().filter(isKept).toList()));
+    private BitSet indexesOf(Predicate<Event> isWanted) {
+        BitSet indexes = new BitSet();
+        for (int i = 0; i < pending.size(); i++) {
+            indexes.set(i, isWanted.test(pending.get(i)));
+        }
+        return indexes;
+    }
+
+    private void remove(BitSet indexes) {
+        if (indexes.isEmpty()) {
+            return;
+        }
+        replace(new ArrayList<>(pending));
+        Event removed = new Removed();
+        indexes.stream().forEach(index -> pending.set(index, removed));
+        if (claimed.isEmpty()) {
+            pending.removeIf(Removed.class::isInstance);
         }
     }
 
@@ -228,11 +258,11 @@ public final class DeferredChecks {
         deferred = said;
     }
 
-    public boolean isDeferred(ConstraintChecks.Pending check) {
+    public boolean isDeferred(Pending check) {
         return isDeferred(check.constraintOid(), check.deferral());
     }
 
-    public boolean isDeferred(TriggerDescriptor trigger) {
+    boolean isDeferred(TriggerDescriptor trigger) {
         return isDeferred(trigger.oid(), trigger.deferral());
     }
 
@@ -242,20 +272,15 @@ public final class DeferredChecks {
                 && (said == null ? deferral == Deferral.INITIALLY_DEFERRED : said);
     }
 
-    /// Takes over the statement's checks that are deferred.
-    public void takeFrom(ConstraintChecks statement) {
-        takeFrom(statement.gone());
-        takeFrom(statement.referring());
-        takeFrom(statement.distinct());
+    void add(TriggerCall call) {
+        memory.grow(FIRING_BYTES + HeapSize.of(new @Nullable Object[] {call.oldRow(), call.newRow()}));
+        pending.add(new Firing(call));
     }
 
-    private void takeFrom(Collection<? extends ConstraintChecks.Pending> checks) {
-        for (ConstraintChecks.Pending check : checks) {
-            if (isDeferred(check)) {
-                memory.grow(ConstraintChecks.bytesOf(check));
-            }
-        }
-        checks.removeIf(check -> isDeferred(check) && pending.add(check));
+    /// Takes over a statement's check that is deferred.
+    public void add(Pending check) {
+        memory.grow(ConstraintChecks.bytesOf(check));
+        pending.add(check);
         if (pending.size() > ConstraintChecks.PENDING_MAX) {
             throw new QuorateException(
                             ErrorCode.OUT_OF_MEMORY,
@@ -266,22 +291,69 @@ public final class DeferredChecks {
         }
     }
 
-    /// A new queue of all pending checks.
-    public ConstraintChecks all() {
-        ConstraintChecks checks = new ConstraintChecks(null);
-        pending.forEach(checks::add);
-        return checks;
+    /// Runs and removes the events that are due, and then those that their triggers have queued.
+    ///
+    /// @param isCommit whether all are due, or only those that are no longer deferred
+    /// @param checker throws the first violation in a batch
+    public void run(boolean isCommit, Consumer<List<Pending>> checker, Consumer<TriggerCall> fire) {
+        while (true) {
+            BitSet due = indexesOf(event -> switch (event) {
+                case Pending check -> isCommit || !isDeferred(check);
+                case Firing firing -> isCommit || !isDeferred(firing.call().trigger());
+                case Removed _ -> false;
+            });
+            due.andNot(claimed);
+            if (due.isEmpty()) {
+                return;
+            }
+            Cancellation.check();
+            claimed.or(due);
+            try {
+                runRound(due.stream().toArray(), checker, fire);
+            } finally {
+                claimed.andNot(due);
+            }
+            remove(due);
+        }
     }
 
-    /// A new queue of the checks whose constraints are no longer deferred.
-    public ConstraintChecks immediate() {
-        ConstraintChecks checks = new ConstraintChecks(null);
-        pending.stream().filter(check -> !isDeferred(check)).forEach(checks::add);
-        return checks;
+    /// Tries all checks together when the first is due, because a trigger that breaks a constraint queues a check of its own.
+    /// If that fails, each check runs in its turn.
+    private void runRound(int[] due, Consumer<List<Pending>> checker, Consumer<TriggerCall> fire) {
+        boolean mayTryAll = Arrays.stream(due).noneMatch(index -> pending.get(index) instanceof Firing(TriggerCall call)
+            && !call.table().foreignKeys().isEmpty() && ConstraintChecks.precedesReferences(call.trigger()));
+        int checked = 0;
+        for (int i = 0; i < due.length; i++) {
+            if (pending.get(due[i]) instanceof Firing(TriggerCall call)) {
+                fire.accept(call);
+            } else if (i >= checked) {
+                checked = i;
+                while (checked < due.length && !(pending.get(due[checked]) instanceof Firing)) {
+                    checked++;
+                }
+                if (mayTryAll && checked < due.length && passes(checksAt(due, i, due.length), checker)) {
+                    checked = due.length;
+                } else {
+                    mayTryAll = false;
+                    checker.accept(checksAt(due, i, checked));
+                }
+            }
+        }
     }
 
-    /// The [#immediate] checks have passed.
-    public void removeImmediate() {
-        retain(this::isDeferred);
+    private List<Pending> checksAt(int[] indexes, int from, int to) {
+        return Arrays.stream(indexes, from, to).mapToObj(pending::get).filter(Pending.class::isInstance).map(Pending.class::cast).toList();
+    }
+
+    private static boolean passes(List<Pending> checks, Consumer<List<Pending>> checker) {
+        try {
+            checker.accept(checks);
+            return true;
+        } catch (QuorateException error) {
+            if (!error.sqlState().startsWith("23")) {
+                throw error;
+            }
+            return false;
+        }
     }
 }

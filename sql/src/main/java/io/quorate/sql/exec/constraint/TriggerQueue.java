@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.constraint;
 
+import java.util.function.ObjLongConsumer;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
@@ -26,9 +27,16 @@ import org.jspecify.annotations.Nullable;
 /// The AFTER triggers that wait for the end of a statement, and its transition tables. The rows spill to disk.
 public final class TriggerQueue {
     private final Workspace workspace;
-    private final HeldRows rows;
 
-    /// What the numbers in `rows` stand for; the calls have no rows.
+    /// The row triggers of the next round: the event's number, its kind, the old row and the new row.
+    private @Nullable HeldRows rows;
+
+    /// Events are numbered in firing order.
+    private long nextNumber;
+
+    private boolean hasDeferrable;
+
+    /// What the kinds in `rows` stand for; the calls have no rows.
     private final List<TriggerCall> kinds = new ArrayList<>();
 
     // These two are looked up by key only.
@@ -41,7 +49,8 @@ public final class TriggerQueue {
     /// @param oid of a trigger or a table
     private record Key(long oid, Event event) {}
 
-    /// All changes of one kind that a statement and its cascades make to a table.
+    /// All changes of one kind that a statement and its cascades make to a table, until a trigger has seen their transition
+    /// tables.
     public static final class Change {
         private final TableDescriptor table;
         private final Event event;
@@ -52,8 +61,8 @@ public final class TriggerQueue {
         private final @Nullable RowStore oldTable;
         private final @Nullable RowStore newTable;
 
-        /// How many row triggers fire before its statement triggers.
-        private long place;
+        /// The number of the event that fires its AFTER STATEMENT triggers.
+        private long number;
 
         private Change(TableDescriptor table, Event event, Supplier<RowStore> stores) {
             this.table = table;
@@ -100,7 +109,6 @@ public final class TriggerQueue {
 
     TriggerQueue(Workspace workspace) {
         this.workspace = workspace;
-        rows = workspace.holdRows();
     }
 
     /// Null if the statement has not begun such a change.
@@ -116,11 +124,29 @@ public final class TriggerQueue {
 
     /// Its AFTER STATEMENT triggers fire after the row triggers so far, unless it goes on later.
     public void end(Change change) {
-        change.place = rows.size();
+        change.number = nextNumber++;
         ended.addLast(change);
     }
 
-    public void add(TriggerCall call) {
+    /// Closes the transition tables of a trigger that is about to fire. Later cascades begin a new change.
+    public void closeTablesOf(TriggerCall call) {
+        Change change = call.trigger().hasTransitionTables() ? find(call.table(), call.event()) : null;
+        if (change != null && change.oldTable == call.oldTable() && change.newTable == call.newTable()) {
+            changes.remove(new Key(call.table().oid(), call.event()));
+            call.table().triggers().forEach(each -> kindNumbers.remove(new Key(each.oid(), call.event())));
+        }
+    }
+
+    long nextNumber() {
+        return nextNumber;
+    }
+
+    boolean hasDeferrable() {
+        return hasDeferrable;
+    }
+
+    void add(TriggerCall call) {
+        hasDeferrable |= call.trigger().deferral().isDeferrable();
         int kind =
                 kindNumbers.computeIfAbsent(
                         new Key(call.trigger().oid(), call.event()),
@@ -140,31 +166,51 @@ public final class TriggerQueue {
                                             : change.callOf(call.trigger()));
                             return kinds.size() - 1;
                         });
-        rows.add(new @Nullable Object[] {(long) kind, call.oldRow(), call.newRow()});
+        if (rows == null) {
+            rows = workspace.holdRows();
+        }
+        rows.add(new @Nullable Object[] {nextNumber++, (long) kind, call.oldRow(), call.newRow()});
     }
 
-    /// Hands over the row triggers and the ends of changes, in the order in which they came. Called once.
-    public void drain(Consumer<TriggerCall> onRow, Consumer<Change> onEnd) {
-        long place = 0;
-        for (@Nullable Object[] row : rows) {
-            while (!ended.isEmpty() && ended.getFirst().place <= place) {
-                onEnd.accept(ended.removeFirst());
-            }
-            TriggerCall kind =
-                    kinds.get(((Long) Check.present(row[0], "it has a kind")).intValue());
-            onRow.accept(
-                    new TriggerCall(
-                            kind.table(),
-                            kind.trigger(),
-                            kind.event(),
-                            row[1],
-                            row[2],
-                            kind.oldTable(),
-                            kind.newTable()));
-            place++;
+    /// Takes the events that were queued since the last round; null if there are none.
+    @Nullable Round nextRound() {
+        Round round = rows == null && ended.isEmpty() ? null : new Round();
+        rows = null;
+        return round;
+    }
+
+    /// The trigger events of an [EventRound].
+    final class Round {
+        private final @Nullable HeldRows calls = rows;
+        private final long end = nextNumber;
+
+        boolean mayHaveDeferrable() {
+            return hasDeferrable;
         }
-        rows.close();
-        ended.forEach(onEnd);
+
+        /// Passes each row trigger and its number to the action.
+        void forEachRow(ObjLongConsumer<TriggerCall> action) {
+            if (calls == null) {
+                return;
+            }
+            for (@Nullable Object[] row : calls) {
+                TriggerCall kind = kinds.get(((Long) Check.present(row[1], "it has a kind")).intValue());
+                action.accept(
+                    new TriggerCall(kind.table(), kind.trigger(), kind.event(), row[2], row[3], kind.oldTable(), kind.newTable()),
+                    (Long) Check.present(row[0], "it has a number"));
+            }
+        }
+
+        /// Takes the next change that ended before an event; null if there is none.
+        @Nullable Change takeEndedBefore(long number) {
+            return !ended.isEmpty() && ended.getFirst().number < Math.min(number, end) ? ended.removeFirst() : null;
+        }
+
+        void close() {
+            if (calls != null) {
+                calls.close();
+            }
+        }
     }
 
     /// It can be read any number of times.

@@ -1,5 +1,10 @@
 package io.quorate.sql.exec.dml;
 
+import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
+import java.util.function.Consumer;
+import java.util.Collections;
+import java.util.Set;
+import java.util.ArrayDeque;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
@@ -39,14 +44,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the queued [ConstraintChecks] at the end of a statement: first the referential actions, in the order
-/// of the changes, then the lookups of referenced rows, then the search for duplicates.
+/// Runs queued [ConstraintChecks] for [AfterEvents]. A referential action runs when it is reached. Lookups of referenced rows
+/// and searches for duplicates are batched until a trigger could observe them.
 ///
 /// A row may refer to another only while it holds a KEY SHARE lock on the key it refers by. A transaction that
 /// removes a key locks it for UPDATE, and then looks for rows that refer to it; the lock is refused as that of a
 /// newer row where a referring row was committed since the statement's snapshot, so that the statement
 /// runs again and sees it.
-public final class ConstraintChecker {
+final class ConstraintChecker {
     private static final int LOCK_BATCH_KEYS = 512;
 
     /// How far into the queue the next keys of a foreign key are looked for.
@@ -54,104 +59,109 @@ public final class ConstraintChecker {
 
     private final IdentityHashMap<TableKeys.Dependent, Invocations> searches =
             new IdentityHashMap<>(0);
-    private final Deque<Referring> referring;
-    private final Deque<Gone> gone;
-    private final Deque<Distinct> distinct;
+    private final Frame frame;
 
-    private ConstraintChecker(ConstraintChecks checks) {
-        referring = checks.referring();
-        gone = checks.gone();
-        distinct = checks.distinct();
+    // The checks that are expected and not reached yet.
+    private final Deque<Referring> upcoming = new ArrayDeque<>(0);
+    private final Deque<Gone> gone = new ArrayDeque<>(0);
+
+    // The checks for the next flush.
+    private final List<Referring> referring = new ArrayList<>();
+    private final Deque<Distinct> distinct = new ArrayDeque<>(0);
+
+    /// For the upcoming checks that were tried early, whether the referenced row was found.
+    private final IdentityHashMap<Referring, Boolean> foundAhead = new IdentityHashMap<>(0);
+
+    ConstraintChecker(Frame frame) {
+        this.frame = frame;
     }
 
-    /// Runs the checks of the frame's run that are not deferred, and those that they cause. Then its AFTER triggers fire.
-    public static void checkStatement(Frame frame) {
-        dropForeignKeysOfReplica(frame);
-        checkQueued(frame);
-    }
-
-    /// With `session_replication_role = replica`, foreign keys neither check nor act.
-    private static void dropForeignKeysOfReplica(Frame frame) {
-        ConstraintChecks checks = frame.run().checks();
-        if (checks.size() > 0
-                && frame.call() instanceof TriggerHost host
-                && host.firesTriggers()
-                && host.isReplica()) {
-            checks.referring().clear();
-            checks.gone().clear();
-        }
-    }
-
-    /// As [#checkStatement], whatever the replication role is now.
-    public static void checkQueued(Frame frame) {
-        ConstraintChecks checks = frame.run().checks();
-        defer(frame);
-        if (checks.size() > 0) {
-            new ConstraintChecker(checks).checkAll(frame);
-        }
-        checks.finish();
-        TriggerQueue triggers = checks.takeTriggers();
-        if (triggers != null) {
-            Triggers.fireQueued(triggers, frame);
-        }
-    }
-
-    /// Looks up what new rows refer to outside their own table, and checks exclusion constraints; the rest waits.
-    public static void checkOtherTables(Frame frame) {
-        dropForeignKeysOfReplica(frame);
-        defer(frame);
-        new ConstraintChecker(frame.run().checks()).lookUpInOtherTables(frame);
-    }
-
-    /// Hands the deferred checks over to the transaction.
-    private static void defer(Frame frame) {
-        DeferredChecks later = frame.context().deferred();
-        if (later != null) {
-            later.takeFrom(frame.run().checks());
-        }
-    }
-
-    private void checkAll(Frame frame) {
-        // Keys that were inserted are locked as such first, or their locks would pass for these.
-        frame.context().transaction().endStatement();
-        List<Gone> checkedLast = new ArrayList<>();
-        DeferredChecks later = frame.context().deferred();
-        while (!gone.isEmpty()) {
-            Cancellation.check();
-            Gone next = gone.remove();
-            // Cascades add checks of their own, which may be deferred too.
-            if (later != null
-                    ? later.isDeferred(next)
-                    : next.deferral() == Deferral.INITIALLY_DEFERRED) {
-                checkedLast.add(next);
-            } else {
-                handle(next, next.action(), frame);
+    /// Announces a check. Checks are reached in the order of these calls.
+    void expect(Pending check) {
+        switch (check) {
+            case Referring each -> upcoming.add(each);
+            case Gone each -> gone.add(each);
+            case Distinct each -> {
+                // A constraint that cannot be deferred holds before any AFTER trigger fires.
+                if (!each.deferral().isDeferrable()) {
+                    distinct.add(each);
+                }
             }
         }
-        gone.addAll(checkedLast);
-        defer(frame);
-        while (!gone.isEmpty()) {
-            Cancellation.check();
-            handle(gone.remove(), Action.NO_ACTION, frame);
-        }
-        frame.context().transaction().endStatement();
-        lookUp(frame);
-        Exclusions.check(distinct, frame);
-        lookForDuplicates(frame);
     }
 
-    private void lookUpInOtherTables(Frame frame) {
-        List<Referring> own = new ArrayList<>();
-        List<Referring> others = new ArrayList<>();
-        for (Referring each : referring) {
-            (refersToItself(each) ? own : others).add(each);
+    /// Runs the next check, or adds it to the batch.
+    void reach(Pending check) {
+        switch (check) {
+            case Referring each -> {
+                upcoming.remove();
+                if (!Boolean.TRUE.equals(foundAhead.remove(each))) {
+                    referring.add(each);
+                }
+            }
+            case Gone each -> {
+                Cancellation.check();
+                gone.remove();
+                if (!(referring.isEmpty() && distinct.isEmpty()) && Triggers.exist(each.dependent().table())) {
+                    flush();
+                }
+                handle(each, each.action());
+            }
+            case Distinct each -> {
+                if (each.deferral().isDeferrable()) {
+                    distinct.add(each);
+                }
+            }
         }
-        referring.clear();
-        referring.addAll(others);
+    }
+
+    /// Runs the batched checks.
+    void flush() {
+        // Keys that were inserted are locked as such first, or their locks would pass for these.
         frame.context().transaction().endStatement();
-        lookUp(frame);
-        referring.addAll(own);
+        if (!referring.isEmpty() || !distinct.isEmpty()) {
+            checkReferences();
+            Exclusions.check(distinct, frame);
+            lookForDuplicates();
+            frame.context().transaction().endStatement();
+        }
+    }
+
+    /// Also tries upcoming checks, so that triggers between the rows cost no round trips. One that passes stays valid: its
+    /// lock keeps other transactions out, and if this one removes the key, it searches for the referring rows.
+    private void checkReferences() {
+        if (!referring.isEmpty() && foundAhead.isEmpty() && frame.run().checks().mayLockAhead()) {
+            upcoming.stream().limit(LOOKAHEAD_CHECKS).forEach(each -> {
+                foundAhead.put(each, true);
+                referring.add(each);
+            });
+        }
+        lookUp(referring, missing -> {
+            if (foundAhead.replace(missing, false) == null) {
+                refuse(missing);
+            }
+        });
+        referring.clear();
+    }
+
+    /// Runs the checks that later rows of the statement cannot affect, and returns those that passed. Where there are
+    /// triggers, a missing row is no error yet, since they may still insert it.
+    Set<Pending> checkEarly(List<Pending> checks) {
+        boolean hasTriggers = frame.run().checks().hasTriggers();
+        for (Pending check : checks) {
+            if (check instanceof Referring row && !refersToItself(row)) {
+                referring.add(row);
+            } else if (check instanceof Distinct row && row.index().isExclusion() && !(hasTriggers && row.deferral().isDeferrable())) {
+                distinct.add(row);
+            }
+        }
+        Set<Pending> passed = Collections.newSetFromMap(new IdentityHashMap<>());
+        passed.addAll(referring);
+        passed.addAll(distinct);
+        frame.context().transaction().endStatement();
+        lookUp(referring, hasTriggers ? passed::remove : this::refuse);
         Exclusions.check(distinct, frame);
+        return passed;
     }
 
     private static boolean refersToItself(Referring row) {
@@ -161,7 +171,7 @@ public final class ConstraintChecker {
                 || (partitions != null && partitions.contains(table));
     }
 
-    private void handle(Gone change, Action action, Frame frame) {
+    private void handle(Gone change, Action action) {
         TableKeys.Dependent dependent = change.dependent();
 
         ByteSlice key = keyOf(change);
@@ -187,15 +197,15 @@ public final class ConstraintChecker {
             switch (action) {
                 case NO_ACTION, RESTRICT -> {
                     if (!targets.rows().isEmpty()) {
-                        throw stillReferenced(change, frame);
+                        throw stillReferenced(change);
                     }
                 }
                 case CASCADE, SET_NULL, SET_DEFAULT ->
-                        stillReferring = followAsOwner(change, action, targets, frame);
+                        stillReferring = followAsOwner(change, action, targets);
             }
         }
         if (stillReferring) {
-            handle(change, Action.NO_ACTION, frame);
+            handle(change, Action.NO_ACTION);
         }
     }
 
@@ -241,17 +251,17 @@ public final class ConstraintChecker {
     }
 
     /// The referring table's BEFORE triggers, defaults and checks need no privileges of the role that caused the action.
-    private static boolean followAsOwner(
-            Gone change, Action action, TargetRows targets, Frame frame) {
+    private boolean followAsOwner(
+            Gone change, Action action, TargetRows targets) {
         return frame.call() instanceof TriggerHost host
-                ? host.asOwnerOf(
+                ? host.runReferentialAction(
                         change.dependent().table().rows().table().oid(),
-                        () -> follow(change, action, targets, frame))
-                : follow(change, action, targets, frame);
+                        () -> follow(change, action, targets))
+                : follow(change, action, targets);
     }
 
     /// Returns whether a row kept the old key: as its default, by rounding, in a generated column, or by a trigger.
-    private static boolean follow(Gone change, Action action, TargetRows targets, Frame frame) {
+    private boolean follow(Gone change, Action action, TargetRows targets) {
         boolean stillReferring = false;
         TableKeys.Dependent dependent = change.dependent();
         TableWriter writer = TableWriter.ofAction(dependent.table(), frame);
@@ -275,7 +285,7 @@ public final class ConstraintChecker {
                 continue;
             }
             @Nullable Object[] newRow = oldRow.clone();
-            set(change, action, newRow, frame);
+            set(change, action, newRow);
             if (triggers != null) {
                 Triggers.Updated updated = triggers.update(writer, key, oldRow, newRow);
                 stillReferring |=
@@ -303,7 +313,7 @@ public final class ConstraintChecker {
         return stillReferring;
     }
 
-    private static void set(Gone change, Action action, @Nullable Object[] row, Frame frame) {
+    private void set(Gone change, Action action, @Nullable Object[] row) {
         TableKeys.Dependent dependent = change.dependent();
         @Nullable Object[] newParent = change.newRow();
         TableDescriptor table = dependent.table().rows().table();
@@ -326,47 +336,44 @@ public final class ConstraintChecker {
                                         ? null
                                         : coerced(
                                                 dependent.coercions().get(i),
-                                                newParent[dependent.referenced()[i]],
-                                                frame);
+                                                newParent[dependent.referenced()[i]]);
                         case SET_NULL, NO_ACTION, RESTRICT -> null;
                     };
             frame.evaluate(dependent.domainChecks().get(i), row);
         }
     }
 
-    private static @Nullable Object coerced(
-            Coercion coercion, @Nullable Object value, Frame frame) {
+    private @Nullable Object coerced(
+            Coercion coercion, @Nullable Object value) {
         return value == null || coercion.isIdentity()
                 ? value
                 : coercion.apply(value, frame.context().call().format());
     }
 
     /// Finds and locks what the new rows refer to, many keys at once.
-    private void lookUp(Frame frame) {
+    private void lookUp(List<Referring> rows, Consumer<Referring> onMissing) {
         Map<ByteSlice, List<Referring>> wanted = new LinkedHashMap<>();
-        while (!referring.isEmpty()) {
-            Referring next = referring.remove();
-            ByteSlice key = next.isPartlyNull() ? null : keyOf(next, frame);
+        for (Referring next : rows) {
+            ByteSlice key = next.isPartlyNull() ? null : keyOf(next);
             if (key != null) {
                 wanted.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(next);
-            } else if (isThere(next, frame.context().transaction())) {
-                throw notPresent(next, frame);
+            } else { onMissing.accept(next);
             }
             if (wanted.size() == LOCK_BATCH_KEYS) {
-                lock(wanted, frame);
+                lock(wanted, onMissing);
                 wanted.clear();
             }
         }
-        lock(wanted, frame);
+        lock(wanted, onMissing);
     }
 
     /// Null if a value is outside the range of the key's type, or of all partitions.
-    private static @Nullable ByteSlice keyOf(Referring row, Frame frame) {
+    private @Nullable ByteSlice keyOf(Referring row) {
         TableKeys.Reference reference = row.reference();
         @Nullable Object[] values = values(row.row(), reference.positions());
         for (int i = 0; i < values.length; i++) {
             try {
-                values[i] = coerced(reference.coercions().get(i), values[i], frame);
+                values[i] = coerced(reference.coercions().get(i), values[i]);
             } catch (QuorateException error) {
                 if (error.code() == ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE) {
                     return null;
@@ -377,7 +384,7 @@ public final class ConstraintChecker {
         return reference.keyOf(values);
     }
 
-    private static void lock(Map<ByteSlice, List<Referring>> wanted, Frame frame) {
+    private void lock(Map<ByteSlice, List<Referring>> wanted, Consumer<Referring> onMissing) {
         if (wanted.isEmpty()) {
             return;
         }
@@ -386,20 +393,18 @@ public final class ConstraintChecker {
         Transaction transaction = frame.context().transaction();
         List<LockedRow> locked = transaction.lock(keys, RowLock.KEY_SHARE, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
-            if (locked.get(i).value() != null) {
-                continue;
-            }
-            for (Referring row : wanted.getOrDefault(keys.get(i), List.of())) {
-                if (isThere(row, transaction)) {
-                    throw notPresent(row, frame);
-                }
-            }
+if (locked.get(i).value() == null) { wanted.getOrDefault(keys.get(i), List.of()).forEach(onMissing); } } }
+
+    /// Throws 23503 for a row whose referenced row is missing, unless it no longer refers to that.
+    private void refuse(Referring row) {
+        if (isThere(row, frame.context().transaction())) {
+            throw notPresent(row);
         }
     }
 
     /// Throws 23505 where two rows have the same values. Transactions that write the same ones take turns by
     /// the lock of a key that is none: what the entries begin with.
-    private void lookForDuplicates(Frame frame) {
+    private void lookForDuplicates() {
         Transaction transaction = frame.context().transaction();
         while (!distinct.isEmpty()) {
             Map<ByteSlice, Distinct> wanted = new LinkedHashMap<>();
@@ -416,7 +421,7 @@ public final class ConstraintChecker {
                     // Waits for a transaction that removes one; if that commits, the check runs
                     // again.
                     transaction.lock(entries, RowLock.KEY_SHARE, WaitPolicy.WAIT);
-                    throw duplicate(each, frame);
+                    throw duplicate(each);
                 }
             });
             // Last, because the transaction awaited above may check the same values.
@@ -433,14 +438,14 @@ public final class ConstraintChecker {
         }
     }
 
-    private static QuorateException duplicate(Distinct row, Frame frame) {
+    private QuorateException duplicate(Distinct row) {
         TableDescriptor table = row.table().rows().table();
         String name = row.index().name();
         return new QuorateException(
                         ErrorCode.UNIQUE_VIOLATION,
                         "duplicate key value violates unique constraint \"" + name + "\"")
                 .withDetail(
-                        keyText(table, table.positionsOf(row.index()), row.row(), frame)
+                        keyText(table, table.positionsOf(row.index()), row.row())
                                 + " already exists.")
                 .withObject(ErrorObject.ofConstraint(table.schema(), table.name(), name));
     }
@@ -457,7 +462,7 @@ public final class ConstraintChecker {
                         row.reference().positions());
     }
 
-    private static QuorateException notPresent(Referring row, Frame frame) {
+    private QuorateException notPresent(Referring row) {
         if (row.isPartlyNull()) {
             return ConstraintChecks.violation(row.table(), row.reference())
                     .withDetail("MATCH FULL does not allow mixing of null and nonnull key values.");
@@ -467,13 +472,13 @@ public final class ConstraintChecker {
                 row.reference().key().columnIds().stream().mapToInt(table::positionOf).toArray();
         return ConstraintChecks.violation(row.table(), row.reference())
                 .withDetail(
-                        keyText(table, positions, row.row(), frame)
+                        keyText(table, positions, row.row())
                                 + " is not present in table \""
                                 + row.reference().referenced().table().name()
                                 + "\".");
     }
 
-    private static QuorateException stillReferenced(Gone change, Frame frame) {
+    private QuorateException stillReferenced(Gone change) {
         TableDescriptor table = change.table().rows().table();
         TableDescriptor referring = change.dependent().table().rows().table();
         String name = change.dependent().key().name();
@@ -487,15 +492,15 @@ public final class ConstraintChecker {
                                 + referring.name()
                                 + "\"")
                 .withDetail(
-                        keyText(table, change.dependent().referenced(), change.oldRow(), frame)
+                        keyText(table, change.dependent().referenced(), change.oldRow())
                                 + " is still referenced from table \""
                                 + referring.name()
                                 + "\".")
                 .withObject(ErrorObject.ofConstraint(referring.schema(), referring.name(), name));
     }
 
-    private static String keyText(
-            TableDescriptor table, int[] positions, @Nullable Object[] row, Frame frame) {
+    private String keyText(
+            TableDescriptor table, int[] positions, @Nullable Object[] row) {
         List<String> names = new ArrayList<>();
         List<String> values = new ArrayList<>();
         for (int position : positions) {

@@ -7,7 +7,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.catalog.TriggerDescriptor.Timing;
-import io.quorate.sql.exec.constraint.TriggerQueue;
+import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
 import io.quorate.sql.plan.PlanNode;
@@ -34,7 +34,7 @@ final class RowTriggers {
     private final Set<Integer> updated;
 
     private final TriggerHost host;
-    private final TriggerQueue queue;
+    private final ConstraintChecks checks;
     private final boolean isReplica;
 
     /// @param assigned the positions that an update sets, in the statement's rows
@@ -43,12 +43,12 @@ final class RowTriggers {
             IntUnaryOperator slots,
             BitSet assigned,
             TriggerHost host,
-            TriggerQueue queue) {
+            ConstraintChecks checks) {
         table = changed.rows().table();
         visible = table.visibleColumns();
         this.slots = slots;
         this.host = host;
-        this.queue = queue;
+        this.checks = checks;
         isReplica = host.isReplica();
         updated = updatedColumns(changed, slots, assigned);
     }
@@ -160,7 +160,7 @@ final class RowTriggers {
                 TriggerCall call =
                         new TriggerCall(table, trigger, event, recordOf(oldRow), recordOf(newRow));
                 if (host.holds(call)) {
-                    queue.add(call);
+                    checks.addTrigger(call);
                 }
             }
         }

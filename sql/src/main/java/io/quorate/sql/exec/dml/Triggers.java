@@ -1,5 +1,7 @@
 package io.quorate.sql.exec.dml;
 
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import java.util.function.Consumer;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
@@ -23,7 +25,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Changes rows one at a time where there are triggers, so that each BEFORE trigger sees the earlier rows. AFTER triggers are
-/// queued until the statement's constraints are checked.
+/// queued for [AfterEvents].
 ///
 /// Statement triggers and transition tables are those of the table that the statement names. Row triggers are those of the
 /// partition or inheritor that has the row.
@@ -31,6 +33,7 @@ public final class Triggers {
     private final PlanNode.ChangedTable changed;
     private final Frame frame;
     private final TriggerHost host;
+    private final ConstraintChecks checks;
     private final TriggerQueue queue;
 
     /// The positions of the columns that an update sets.
@@ -46,18 +49,22 @@ public final class Triggers {
         this.changed = changed;
         this.host = host;
         this.frame = frame;
-        queue = frame.run().checks().triggers(frame.run().workspace());
+        checks = frame.run().checks();
+queue = checks.triggers(frame.run().workspace());
     }
 
     /// Null if the table and its members have none.
     static @Nullable Triggers of(PlanNode.ChangedTable changed, Frame frame) {
-        PlanNode.Members members = changed.members();
-        if (changed.rows().table().triggers().isEmpty()
-                && (members == null || !members.tree().hasTriggers())) {
+if (!exist(changed)) {
             return null;
         }
         TriggerHost host = (TriggerHost) frame.call();
         return host.firesTriggers() ? new Triggers(changed, host, frame) : null;
+    }
+
+    static boolean exist(PlanNode.ChangedTable changed) {
+        PlanNode.Members members = changed.members();
+        return !changed.rows().table().triggers().isEmpty() || (members != null && members.tree().hasTriggers());
     }
 
     /// For an INSERT that may get no row at all.
@@ -87,7 +94,7 @@ public final class Triggers {
                 .addAll(RowTriggers.updatedColumns(changed, position -> position, assigned));
         begun.push(change);
         if (known == null) {
-            fireForStatement(change, Timing.BEFORE, host);
+            forStatement(change, Timing.BEFORE, host, host::fire);
         }
     }
 
@@ -96,25 +103,8 @@ public final class Triggers {
         begun.forEach(queue::end);
     }
 
-    /// Once the statement's rows are written and checked.
-    static void fireQueued(TriggerQueue queue, Frame frame) {
-        // Duplicate keys and outdated rows are found here.
-        frame.context().transaction().endStatement();
-        TriggerHost host = (TriggerHost) frame.call();
-        DeferredChecks later = frame.context().deferred();
-        queue.drain(
-                call -> {
-                    if (later != null && later.isDeferred(call.trigger())) {
-                        later.triggers().add(call);
-                    } else {
-                        host.fire(call);
-                    }
-                },
-                change -> fireForStatement(change, Timing.AFTER, host));
-    }
-
-    private static void fireForStatement(
-            TriggerQueue.Change change, Timing timing, TriggerHost host) {
+    /// Passes the statement triggers that apply to the action.
+    static void forStatement(TriggerQueue.Change change, Timing timing, TriggerHost host, Consumer<TriggerCall> action) {
         for (TriggerDescriptor trigger : change.table().triggers()) {
             if (!trigger.isForEachRow()
                     && trigger.timing() == timing
@@ -122,7 +112,7 @@ public final class Triggers {
                             trigger, change.event(), change.columns(), host.isReplica())) {
                 TriggerCall call = change.callOf(trigger);
                 if (host.holds(call)) {
-                    host.fire(call);
+                    action.accept(call);
                 }
             }
         }
@@ -144,6 +134,7 @@ public final class Triggers {
 
     /// Null if a trigger skips the row. It cannot send the row to another partition.
     @Nullable Object @Nullable [] beforeInsert(TableWriter writer, @Nullable Object[] given) {
+checks.beginRow();
         if (!(writer instanceof TreeWriter tree)) {
             return own().rewrite(Timing.BEFORE, null, given, (_, _) -> {});
         }
@@ -198,6 +189,7 @@ public final class Triggers {
         }
         ByteSlice newKey = writer.checkUpdate(key, row);
         writer.checkViews(row);
+checks.beginRow();
         writer.removeOld(key, oldRow, newKey, row);
         writer.writeNew(key, oldRow, newKey, row);
         triggers.queueAfter(Event.UPDATE, oldRow, row);
@@ -212,16 +204,17 @@ public final class Triggers {
             return null;
         }
         writer.removeOld(key, oldRow, writer.route(given).prefix(), given);
-        at(key).queueAfter(Event.DELETE, oldRow, null);
         @Nullable Object[] row = beforeInsert(writer, given);
         if (row == null) {
             writer.noteDeleted(key, oldRow);
+at(key).queueAfter(Event.DELETE, oldRow, null);
             capture(Event.UPDATE, oldRow, null);
             return null;
         }
         ByteSlice newKey = writer.checkUpdate(key, row);
         writer.checkViews(row);
         writer.writeNew(key, oldRow, newKey, row);
+at(key).queueAfter(Event.DELETE, oldRow, null);
         at(newKey).queueAfter(Event.INSERT, null, row);
         capture(Event.UPDATE, oldRow, row);
         return new Updated(newKey, row);
@@ -233,6 +226,7 @@ public final class Triggers {
         if (!triggers.allowDelete(Timing.BEFORE, row)) {
             return false;
         }
+checks.beginRow();
         writer.delete(key, row);
         triggers.queueAfter(Event.DELETE, row, null);
         capture(Event.DELETE, row, null);
@@ -253,7 +247,7 @@ public final class Triggers {
     /// Those of a view, or of a table without members.
     RowTriggers own() {
         return rowTriggers.computeIfAbsent(
-                0, _ -> new RowTriggers(changed, position -> position, assigned, host, queue));
+                0, _ -> new RowTriggers(changed, position -> position, assigned, host, checks));
     }
 
     private RowTriggers at(ByteSlice key) {
@@ -273,6 +267,6 @@ public final class Triggers {
                                 member.slots()::get,
                                 assigned,
                                 host,
-                                queue));
+                                checks));
     }
 }

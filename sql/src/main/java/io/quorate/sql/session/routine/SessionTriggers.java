@@ -1,5 +1,6 @@
 package io.quorate.sql.session.routine;
 
+import java.util.function.Supplier;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Schema;
@@ -68,6 +69,16 @@ public final class SessionTriggers {
         } finally {
             depth = outer;
             firing = outerCall;
+        }
+    }
+
+    /// Runs an action one level of triggers deeper.
+    public <T> T asInternalTrigger(Supplier<T> action) {
+        int outer = depth++;
+        try {
+            return action.get();
+        } finally {
+            depth = outer;
         }
     }
 

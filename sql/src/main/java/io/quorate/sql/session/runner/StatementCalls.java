@@ -101,8 +101,8 @@ record StatementCalls(
     }
 
     @Override
-    public <T> T asOwnerOf(long tableOid, Supplier<T> action) {
-        return session().roles().asOwnerOf(schema, tableOid, action);
+    public <T> T runReferentialAction(long tableOid, Supplier<T> action) {
+        return session().roles().asOwnerOf(schema, tableOid, () -> functions.triggers().asInternalTrigger(action));
     }
 
     @Override

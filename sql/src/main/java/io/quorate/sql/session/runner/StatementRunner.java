@@ -16,7 +16,7 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.constraint.DeferredChecks;
-import io.quorate.sql.exec.constraint.DeferredTriggers;
+import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.nested.TriggerHost;
@@ -224,23 +224,22 @@ public final class StatementRunner {
     public boolean commit() {
         return transactions.commit(() -> {
             try {
-                fireDeferred(_ -> true);
-                checkDeferred(DeferredChecker::checkAll);
+                runDeferred(true);
             } catch (QuorateException error) {
                 throw unlessLockLost(error);
             }
         });
     }
 
-    /// Fires the deferred triggers that are due, unless they have been dropped.
-    public void fireDeferred(Predicate<TriggerDescriptor> isDue) {
-        DeferredTriggers triggers = transactions.deferred().triggers();
-        if (triggers.isEmpty()) {
+    /// Runs the deferred checks and triggers that are due, unless they have been dropped.
+    ///
+    /// @param isCommit whether all are due, or only those that are no longer deferred
+    public void runDeferred(boolean isCommit) {
+        if (transactions.deferred().isEmpty()) {
             return;
         }
         StatementContext parent = beginUtility();
-        triggers.fire(
-                isDue,
+        transactions.deferred().run(isCommit, this::checkDeferred,
                 call -> {
                     Schema schema = transactions.schema();
                     if (schema.tableWithPart(call.trigger().oid()) != null) {
@@ -250,10 +249,7 @@ public final class StatementRunner {
     }
 
     /// Runs deferred checks, on newer snapshots while they meet newer rows.
-    public void checkDeferred(BiConsumer<DeferredChecks, ExecutionContext> check) {
-        if (transactions.deferred().isEmpty()) {
-            return;
-        }
+    private void checkDeferred(List<ConstraintChecks.Pending> checks) {
         StatementContext parent = beginUtility();
         retrying(
                 UndoLog.Scope.ROW_RETRY,
@@ -262,8 +258,7 @@ public final class StatementRunner {
 
                     @Override
                     public Boolean run() {
-                        check.accept(
-                                transactions.deferred(),
+                        DeferredChecker.check(checks,
                                 child(parent, transactions.schema()).execution(NO_PARAMETERS));
                         return true;
                     }

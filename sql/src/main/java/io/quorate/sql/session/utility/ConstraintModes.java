@@ -39,8 +39,7 @@ final class ConstraintModes {
             transactions.deferred().set(constraints, set.deferred());
         }
         if (!set.deferred()) {
-            runner.fireDeferred(trigger -> !transactions.deferred().isDeferred(trigger));
-            runner.checkDeferred(DeferredChecker::checkImmediate);
+            runner.runDeferred(false);
         }
     }
 
