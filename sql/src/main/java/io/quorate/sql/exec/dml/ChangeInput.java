@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangeInput {
     private ChangeInput() {}
 
-    /// Reads all rows before the first action, unless a volatile function must see what the earlier actions wrote.
+    /// Reads all rows before the first action, unless the plan [goes row by row][io.quorate.sql.exec.runtime.Run#goesRowByRow].
     static void forEach(
             PlanNode plan, Operator input, Frame frame, Consumer<@Nullable Object[]> action) {
         if (!frame.run().goesRowByRow(plan)) {

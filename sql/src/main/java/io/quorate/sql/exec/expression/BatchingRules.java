@@ -1,5 +1,10 @@
 package io.quorate.sql.exec.expression;
 
+import java.util.stream.Stream;
+import java.util.Set;
+import io.quorate.sql.catalog.BuiltInTrigger;
+import io.quorate.sql.catalog.TriggerDescriptor.Timing;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Batching;
@@ -11,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides a plan's [Batching].
 final class BatchingRules {
+    private static final Set<String> SESSION_STATE_FUNCTIONS = Set.of("nextval", "currval", "lastval", "setval", "current_setting", "set_config");
+
     private BatchingRules() {}
 
     /// Whether it matters when and how far the node itself runs. A common table may hide anything, and a system view may
@@ -32,6 +39,25 @@ final class BatchingRules {
                                         || (call.callee().runsStatements()
                                                 && call.callee().volatility()
                                                         == Volatility.VOLATILE)));
+    }
+
+    /// Whether it reads or changes a sequence or a setting. No snapshot hides those changes.
+    static boolean usesSessionState(Expr expr) {
+        return Exprs.any(expr, each -> each instanceof Expr.Call call && SESSION_STATE_FUNCTIONS.contains(call.callee().name()));
+    }
+
+    static boolean usesSessionState(List<Scalar> scalars) {
+        return scalars.stream().anyMatch(each -> usesSessionState(each.expr()));
+    }
+
+    /// Whether a trigger or RETURNING may use session state between two rows of a change.
+    static boolean observesRows(PlanNode.ChangedTable table, Event event, @Nullable List<Scalar> returning) {
+        if (returning != null && returning.stream().anyMatch(each -> usesSessionState(each.expr()) || Exprs.callsRoutine(each.expr()))) {
+            return true;
+        }
+        return Stream.concat(Stream.of(table.rows().table()), table.keys().tables().stream())
+            .flatMap(each -> each.triggers().stream())
+            .anyMatch(trigger -> trigger.isForEachRow() && trigger.timing() != Timing.AFTER && trigger.events().contains(event) && BuiltInTrigger.of(trigger) == null);
     }
 
     /// @param isInputPure whether nothing below the node has side effects

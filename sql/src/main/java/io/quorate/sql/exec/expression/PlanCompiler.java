@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.expression;
 
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Batching;
@@ -39,12 +40,18 @@ public final class PlanCompiler {
     /// How many nodes and expressions with side effects were met so far.
     private int effects;
 
-    /// See [Evaluators#mayCallVolatileRoutine].
+    /// The nodes that may call a volatile routine, in or below them.
     private final Set<PlanNode> withRoutineCalls =
             Collections.newSetFromMap(new IdentityHashMap<>(0));
 
     /// How many calls of volatile routines were met so far, and common tables, which may hide one.
     private int routineCalls;
+
+    /// See [Evaluators#goesRowByRow].
+    private final Set<PlanNode> rowByRow = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
+    /// Whether an expression so far [uses session state][BatchingRules#usesSessionState].
+    private boolean usesSessionState;
 
     private boolean changesSettings;
     private boolean callsVolatileRoutine;
@@ -61,11 +68,12 @@ public final class PlanCompiler {
         PlanCompiler compiler = new PlanCompiler();
         roots.forEach(root -> compiler.node(root, Demands.Demand.ALL));
         compiler.generated(generated);
+if (compiler.callsVolatileRoutine) { compiler.rowByRow.addAll(compiler.withRoutineCalls); }
         return new Evaluators(
                 compiler.compiled,
                 compiler.changesSettings ? new Batching() : compiler.batching,
                 compiler.callsVolatileRoutine,
-                compiler.callsVolatileRoutine ? compiler.withRoutineCalls : Set.of());
+                compiler.rowByRow.isEmpty() ? Set.of() : compiler.rowByRow);
     }
 
     public static Evaluators compile(ConversionPlan conversion) {
@@ -139,8 +147,7 @@ public final class PlanCompiler {
             case PlanNode.IncrementalSort sort -> scalar(sort.limit()).scalar(sort.offset());
             case PlanNode.MergeAppend _ -> {}
             case PlanNode.Insert insert -> insert(insert);
-            case PlanNode.Update update ->
-                    table(update.table()).scalars(update.values()).scalars(update.returning());
+            case PlanNode.Update update -> update(update);
             case PlanNode.Delete delete -> table(delete.table()).scalars(delete.returning());
             case PlanNode.Merge merge -> merge(merge);
             // Runs only at the regions, which compile the fragment.
@@ -205,8 +212,9 @@ public final class PlanCompiler {
     }
 
     private void insert(PlanNode.Insert insert) {
+        boolean isObserved = usesSessionState && BatchingRules.observesRows(insert.table(), Event.INSERT, insert.returning());
         table(insert.table()).scalars(insert.returning());
-        if (insert.input() instanceof PlanNode.Project project && withOneEffect.contains(project)) {
+        if (isObserved) { rowByRow.add(insert); rowByRow.add(insert.input()); } else if (insert.input() instanceof PlanNode.Project project && withOneEffect.contains(project)) {
             int position = BatchingRules.sequenceColumn(project);
             if (position >= 0) {
                 batching.addSequenceColumn(insert, position);
@@ -218,15 +226,29 @@ public final class PlanCompiler {
         }
     }
 
+    private void update(PlanNode.Update update) {
+        table(update.table()).scalars(update.values()).scalars(update.returning());
+        if (BatchingRules.usesSessionState(update.values()) && BatchingRules.observesRows(update.table(), Event.UPDATE, update.returning())) {
+            rowByRow.add(update);
+        }
+    }
+
     private void merge(PlanNode.Merge merge) {
         table(merge.table());
         for (PlanNode.MergeBranch branch : merge.branches()) {
             scalar(branch.condition());
             switch (branch.action()) {
-                case PlanNode.MergeAction.Update update -> scalars(update.values());
-                case PlanNode.MergeAction.Insert insert -> scalars(insert.row());
+                case PlanNode.MergeAction.Update update -> mergeValues(merge, Event.UPDATE, update.values());
+                case PlanNode.MergeAction.Insert insert -> mergeValues(merge, Event.INSERT, insert.row());
                 case PlanNode.MergeAction.Delete _, PlanNode.MergeAction.Nothing _ -> {}
             }
+        }
+    }
+
+    private void mergeValues(PlanNode.Merge merge, Event event, List<Scalar> values) {
+        scalars(values);
+        if (BatchingRules.usesSessionState(values) && BatchingRules.observesRows(merge.table(), event, null)) {
+            rowByRow.add(merge);
         }
     }
 
@@ -281,6 +303,7 @@ public final class PlanCompiler {
         if (compiled.containsKey(scalar)) {
             return this;
         }
+        usesSessionState |= BatchingRules.usesSessionState(scalar.expr());
         changesSettings |= BatchingRules.changesSettings(scalar.expr());
         compiled.put(scalar, ExpressionCompiler.evaluatorOf(scalar));
         for (Subplan subplan : scalar.subplans()) {

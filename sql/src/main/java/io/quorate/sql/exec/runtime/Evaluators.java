@@ -11,15 +11,15 @@ public final class Evaluators {
     private final IdentityHashMap<Scalar, Evaluator> compiled;
     private final Batching batching;
     private final boolean callsVolatileRoutine;
-    private final Set<PlanNode> withRoutineCalls;
+    private final Set<PlanNode> rowByRow;
 
     /// @param compiled must not be changed afterwards, nor `batching`
     public Evaluators(
             IdentityHashMap<Scalar, Evaluator> compiled,
             Batching batching,
             boolean callsVolatileRoutine,
-            Set<PlanNode> withRoutineCalls) {
-        this.withRoutineCalls = withRoutineCalls;
+            Set<PlanNode> rowByRow) {
+        this.rowByRow = rowByRow;
         this.callsVolatileRoutine = callsVolatileRoutine;
         this.batching = batching;
         this.compiled = compiled;
@@ -29,9 +29,9 @@ public final class Evaluators {
         return callsVolatileRoutine;
     }
 
-    /// Whether the node, or one below it, may call a user's volatile function.
-    boolean mayCallVolatileRoutine(PlanNode node) {
-        return callsVolatileRoutine && withRoutineCalls.contains(node);
+    /// See [Run#goesRowByRow].
+    boolean goesRowByRow(PlanNode node) {
+        return rowByRow.contains(node);
     }
 
     Batching batching() {

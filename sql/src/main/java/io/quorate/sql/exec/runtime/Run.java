@@ -90,9 +90,9 @@ public final class Run {
     }
 
     /// Whether the node must not compute a row before the earlier ones are written, because a volatile function in it or
-    /// below it would miss them.
+    /// below it would miss them, or because it shares a sequence or setting with a trigger or RETURNING.
     public boolean goesRowByRow(PlanNode node) {
-        return evaluators.mayCallVolatileRoutine(node);
+        return evaluators.goesRowByRow(node);
     }
 
     /// All changes are made, and later reads see them.
