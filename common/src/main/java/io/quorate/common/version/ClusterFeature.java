@@ -45,6 +45,7 @@ public enum ClusterFeature {
     WITH_TIES(3, "WITH TIES"),
     REPLICATION_ROLES(3, "a session_replication_role other than origin"),
 
+    SEQUENCE_POSITION(4, "a request for the position of a sequence"),
     CATALOG_STAMP(4, "the cluster version in the catalog"),
     TRANSFORMED_COLUMNS(4, "a record of a USING clause"),
     COMMIT_LEVELS(4, "a synchronous_commit other than on"),

@@ -92,17 +92,28 @@ final class Allocator {
             if (!log(progression, Math.max(Math.max(ahead, batches), range.count()))) {
                 return null;
             }
-        } else if (now - confirmedNanos > LEASE_NANOS) {
-            if (!Objects.equals(store.read(oid).counter(), stored)) {
-                return null;
-            }
-            confirmedNanos = now;
-        }
+        } else if (!confirm(now)) { return null; }
         if (range.count() > 0) {
             logged -= range.count();
             position = new Counter(progression.last(range), true, owner);
         }
         return range;
+    }
+
+    /// The last value that was served, or an empty range; null if ownership was lost.
+    @Nullable ValueRange last() {
+        return confirm(env.clock().nanos()) ? new ValueRange(position.value(), position.called() ? 1 : 0) : null;
+    }
+
+    /// Renews the lease if it has expired; false if ownership was lost.
+    private boolean confirm(long nowNanos) {
+        if (nowNanos - confirmedNanos > LEASE_NANOS) {
+            if (!Objects.equals(store.read(oid).counter(), stored)) {
+                return false;
+            }
+            confirmedNanos = nowNanos;
+        }
+        return true;
     }
 
     /// Counts a request; true if its node had better own the sequence.

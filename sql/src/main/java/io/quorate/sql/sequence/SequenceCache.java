@@ -14,6 +14,9 @@ import java.util.TreeMap;
 /// A session's access to sequences. As in PostgreSQL, the values that CACHE preallocates belong to the
 /// session, and another session's `setval` does not affect them. It also holds values that were drawn for a statement
 /// that has yet to run on this node.
+///
+/// Without CACHE, values follow the order of the calls in the whole cluster. A value that was [put back][#putBack] is
+/// therefore used only while no other session has drawn a later one, perhaps under a row lock that this session now holds.
 public final class SequenceCache {
     private final Sequences sequences;
     private final Map<Long, Batch> cached = new TreeMap<>();
@@ -23,7 +26,8 @@ public final class SequenceCache {
 
     /// @param sequence as it was when the values were drawn; ALTER SEQUENCE discards them
     /// @param ranges not empty
-    private record Batch(SequenceDescriptor sequence, Deque<ValueRange> ranges) {}
+    /// @param ready how many values can be used without asking whether they are the newest
+    private record Batch(SequenceDescriptor sequence, Deque<ValueRange> ranges, long ready) {}
 
     public SequenceCache(Sequences sequences) {
         this.sequences = sequences;
@@ -39,8 +43,11 @@ public final class SequenceCache {
     /// @param wanted how many values the caller is certain to take now, this one included
     public long next(SequenceDescriptor sequence, int wanted) {
         Batch batch = cached.remove(sequence.oid());
+        if (batch != null && batch.sequence().equals(sequence) && batch.ready() == 0) {
+            batch = sequence.cache() > 1 || isNewest(batch) ? new Batch(sequence, batch.ranges(), wanted) : null;
+        }
         if (batch == null || !batch.sequence().equals(sequence)) {
-            batch = new Batch(sequence, new ArrayDeque<>(1));
+            batch = new Batch(sequence, new ArrayDeque<>(1), wanted);
             batch.ranges().add(draw(sequence, wanted));
         }
         ValueRange values = batch.ranges().removeFirst();
@@ -51,9 +58,20 @@ public final class SequenceCache {
                                     values.first() + sequence.increment(), values.count() - 1));
         }
         if (!batch.ranges().isEmpty()) {
-            cached.put(sequence.oid(), batch);
+            cached.put(sequence.oid(), new Batch(sequence, batch.ranges(), batch.ready() - 1));
         }
         return values.first();
+    }
+
+    /// Whether the values are consecutive, and the last that the sequence has served.
+    private boolean isNewest(Batch batch) {
+        long count = batch.ranges().stream().mapToLong(ValueRange::count).sum();
+        return sequences.isLast(batch.sequence(), batch.ranges().getFirst().first() + (count - 1) * batch.sequence().increment());
+    }
+
+    /// Lets all values be used without that check. For statements whose values were drawn together, in their order.
+    public void markReady() {
+        cached.replaceAll((_, batch) -> new Batch(batch.sequence(), batch.ranges(), Long.MAX_VALUE));
     }
 
     private ValueRange draw(SequenceDescriptor sequence, int wanted) {
@@ -84,7 +102,7 @@ public final class SequenceCache {
         return all;
     }
 
-    /// Makes these the next values of their sequences.
+    /// Makes these the next values of their sequences, unless other sessions draw first.
     public void putBack(List<Values> values, Schema schema) {
         for (Values each : values.reversed()) {
             SequenceDescriptor sequence = schema.sequence(each.oid());
@@ -93,8 +111,8 @@ public final class SequenceCache {
                                 each.oid(),
                                 (_, batch) ->
                                         batch != null && batch.sequence().equals(sequence)
-                                                ? batch
-                                                : new Batch(sequence, new ArrayDeque<>(1)))
+                                                ? new Batch(sequence, batch.ranges(), 0)
+                                                : new Batch(sequence, new ArrayDeque<>(1), 0))
                         .ranges()
                         .addFirst(new ValueRange(each.first(), each.count()));
             }

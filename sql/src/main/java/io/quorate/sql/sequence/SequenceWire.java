@@ -12,10 +12,13 @@ final class SequenceWire {
     static final Network.Service<Request, Reply> SERVICE =
             new Network.Service<>("sequence", new RequestCodec(), new ReplyCodec());
 
+    /// In place of a count: asks for the last value that was served.
+    static final long POSITION = -1;
+
     private SequenceWire() {}
 
     /// @param epoch of the ownership that is addressed; a late request for another one has no effect
-    /// @param count how many values to draw; 0 asks the owner to release the sequence
+    /// @param count how many values to draw, or [#POSITION]; 0 asks the owner to release the sequence
     record Request(long oid, long epoch, Progression progression, long count) {}
 
     /// @param values null if the node does not own the sequence any more
@@ -33,7 +36,8 @@ final class SequenceWire {
             out.putLong(progression.minimum());
             out.putLong(progression.maximum());
             out.putBoolean(progression.cycles());
-            out.putVarLong(request.count());
+            out.putVarLong(Math.max(0, request.count()));
+if (request.count() == POSITION) { out.putBoolean(true); }
         }
 
         @Override
@@ -47,8 +51,10 @@ final class SequenceWire {
                             in.getLong(),
                             in.getLong(),
                             in.getBoolean()),
-                    in.getVarLong());
+                    readCount(in));
         }
+
+private static long readCount(ByteReader in) { long count = in.getVarLong(); return in.remaining() > 0 && in.getBoolean() ? POSITION : count; }
     }
 
     private record ReplyCodec() implements Codec<Reply> {

@@ -1,5 +1,6 @@
 package io.quorate.sql.sequence;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -66,6 +67,13 @@ public final class Sequences {
     ValueRange draw(SequenceDescriptor sequence, long count) {
         Progression progression = Progression.of(sequence);
         return route(sequence, count, slot -> drawHere(slot, env.node(), progression, count));
+    }
+
+    /// Whether no value has been drawn after this one, on any node.
+    boolean isLast(SequenceDescriptor sequence, long value) {
+        return ClusterFeature.SEQUENCE_POSITION.isActive(env)
+            ? draw(sequence, SequenceWire.POSITION).equals(new ValueRange(value, 1))
+            : position(sequence).equals(new SequencePosition(value, true));
     }
 
     void set(SequenceDescriptor sequence, long value, boolean called) {
@@ -170,7 +178,7 @@ public final class Sequences {
             release(slot);
             return null;
         }
-        ValueRange values = allocator.draw(progression, count);
+        ValueRange values = count == SequenceWire.POSITION ? allocator.last() : allocator.draw(progression, count);
         if (values == null) {
             slot.allocator = null;
         }

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.forward;
 
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -337,6 +338,9 @@ public final class Forwarder implements TransactionListener {
         if (all.size() < 2 || used.stream().mapToLong(Values::count).sum() > SIBLING_VALUES_MAX) {
             return List.of();
         }
+        if (!used.isEmpty()) {
+            all = beforeDrawUnderLock(all);
+        }
         int runs = (int) all.stream().filter(each -> each.plan() == lastPlan).count();
         Iterator<List<Values>> values = sequences.drawAhead(used, runs, schema).iterator();
         List<List<Values>> drawn = new ArrayList<>();
@@ -349,9 +353,23 @@ public final class Forwarder implements TransactionListener {
         return drawn;
     }
 
-    /// Whether every run draws as many sequence values.
+    /// The statements before the first that draws after another has locked rows. Its values must wait for those locks.
+    private List<Candidate> beforeDrawUnderLock(List<Candidate> all) {
+        boolean hasLocked = false;
+        for (int i = 0; i < all.size(); i++) {
+            Candidate each = all.get(i);
+            if (each.plan() != lastPlan) {
+                hasLocked |= each.writes() && !(each.plan().physical().root() instanceof PlanNode.Insert insert && insert.conflict() == null);
+            } else if (hasLocked) {
+                return all.subList(0, i);
+            }
+        }
+        return all;
+    }
+
+    /// Whether every run draws as many sequence values, and before it locks a row.
     private static boolean insertsFixedRows(PhysicalPlan plan) {
-        return plan.root() instanceof PlanNode.Insert insert
+        return plan.root() instanceof PlanNode.Insert insert && (insert.conflict() == null || insert.conflict().values().stream().noneMatch(value -> Exprs.isVolatile(value.expr())))
                 && (insert.input() instanceof PlanNode.Project project
                                 ? project.input()
                                 : insert.input())

@@ -75,6 +75,7 @@ public final class SessionSequences {
         noteCurrent(state);
         cache.clear();
         cache.putBack(state.drawn(), schema);
+if (!mayDraw) { cache.markReady(); }
     }
 
     /// Takes over the values of `currval` and `lastval` alone.
@@ -128,7 +129,7 @@ public final class SessionSequences {
         return all;
     }
 
-    /// Values that no statement has used are used next.
+    /// Values that no statement has used are used next, if they are still the newest then.
     public void putBack(List<Values> values, Schema schema) {
         cache.putBack(values, schema);
     }

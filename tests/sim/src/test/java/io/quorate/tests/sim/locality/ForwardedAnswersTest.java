@@ -127,6 +127,22 @@ class ForwardedAnswersTest {
                     .lines()
                     .toList();
 
+    /// The delegate gives up waiting for the row, and returns the statement with the value that it drew.
+    @Test
+    void aReturnedStatementDrawsAboveEarlierLockHolders() {
+        try (Shop far = Shop.empty(Shop.Placement.FAR)) {
+            String update = "UPDATE versions SET v = nextval('s') WHERE id = 1 RETURNING v";
+            far.ask("CREATE SEQUENCE s");
+            far.ask("CREATE TABLE versions (id int PRIMARY KEY, v int)");
+            far.ask("INSERT INTO versions VALUES (1, 0)");
+            far.ask(update);
+            far.ask(update);
+            far.runElsewhere("BEGIN");
+            far.runElsewhere("SELECT FROM versions FOR UPDATE");
+            assertThat(far.askDuring(update, update, "COMMIT")).containsExactly("5");
+        }
+    }
+
     @Test
     void onAnotherNode() {
         new SeedRunner("ForwardedAnswersTest#onAnotherNode", SEEDS)

@@ -159,6 +159,15 @@ final class Shop implements AutoCloseable {
         return ask(client, statement);
     }
 
+    /// As [#ask], for a statement that waits while others [run elsewhere][#runElsewhere].
+    List<String> askDuring(String statement, String... others) {
+        owner.env().tasks().start("elsewhere", () -> {
+            Cancellation.sleep(owner.env(), 10 * ROUND_TRIP_NANOS);
+            Arrays.stream(others).forEach(owner.sql()::execute);
+        });
+        return ask(statement);
+    }
+
     /// The SQLSTATE of a statement of the client; empty if it succeeds.
     String failureOf(String statement) {
         return failureOf(client, statement);
