@@ -232,6 +232,7 @@ final class PercolatorTransaction
         BooleanSupplier ownPlan = isPlanValid;
         Runnable resumeView = nesting == Nesting.SAME_VIEW ? () -> {} : snapshots.suspend();
         Runnable resumeLocking = locking.suspend();
+        Runnable resumeReads = reads.suspend();
         Runnable resumeRuns = locks.suspendRuns();
         if (nesting == Nesting.SAME_VIEW) {
             buffer.hideSince(Math.min(hidden, mark));
@@ -241,6 +242,7 @@ final class PercolatorTransaction
         }
         return () -> {
             resumeRuns.run();
+resumeReads.run();
             resumeLocking.run();
             resumeView.run();
             isPlanValid = ownPlan;

@@ -35,6 +35,9 @@ final class TransactionReads {
     private final @Nullable ReadSet readSet;
     private @Nullable PrefetchedRows prefetched;
 
+    /// Those of a suspended statement. Only one statement keeps its own, which bounds the memory of recursive triggers.
+    private @Nullable PrefetchedRows suspended;
+
     /// @param readSet null unless the commit validates reads
     TransactionReads(
             Services services,
@@ -152,6 +155,18 @@ final class TransactionReads {
             }
         }
         return found;
+    }
+
+    /// Keeps the prefetched rows while other statements run inside this one; the result restores them.
+    Runnable suspend() {
+        if (prefetched == null || suspended != null) {
+            return () -> {};
+        }
+        suspended = prefetched;
+        return () -> {
+            prefetched = suspended;
+            suspended = null;
+        };
     }
 
     void dropPrefetched() {
