@@ -242,7 +242,7 @@ final class PercolatorTransaction
         }
         return () -> {
             resumeRuns.run();
-resumeReads.run();
+            resumeReads.run();
             resumeLocking.run();
             resumeView.run();
             isPlanValid = ownPlan;

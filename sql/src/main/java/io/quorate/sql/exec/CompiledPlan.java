@@ -50,7 +50,9 @@ public final class CompiledPlan {
         this.pruned = physical.pruning() == null ? null : new PrunedPlans(physical.pruning());
         this.forwardability = new Forwardability(physical);
         this.triggers = PlanTriggers.of(physical);
-if (triggers.exist() && physical.kind() != PhysicalPlan.Kind.INSERT) { contention.lockFirstRuns(); }
+        if (triggers.exist() && physical.kind() != PhysicalPlan.Kind.INSERT) {
+            contention.lockFirstRuns();
+        }
         this.pointScan = PointQuery.scanOf(physical);
         this.gatewayRuns = new GatewayRuns(physical, pointScan != null);
         this.evaluators = PlanCompiler.compile(List.of(physical.root()));

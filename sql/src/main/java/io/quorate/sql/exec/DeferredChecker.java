@@ -1,12 +1,12 @@
 package io.quorate.sql.exec;
 
-import java.util.ArrayList;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.dml.AfterEvents;
 import io.quorate.sql.exec.expression.PlanCompiler;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.plan.PlanNode;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -27,9 +27,11 @@ public final class DeferredChecker {
         Map<Long, PlanNode.ChangedTable> excluding = new TreeMap<>();
         for (ConstraintChecks.Pending check : pending) {
             checks.add(check);
-            if (check instanceof ConstraintChecks.Gone gone && searches.add(gone.dependent().rows())) {
+            if (check instanceof ConstraintChecks.Gone gone
+                    && searches.add(gone.dependent().rows())) {
                 plans.add(gone.dependent().rows());
-            } else if (check instanceof ConstraintChecks.Distinct row && row.index().isExclusion()) {
+            } else if (check instanceof ConstraintChecks.Distinct row
+                    && row.index().isExclusion()) {
                 excluding.put(row.constraintOid(), row.table());
             }
         }

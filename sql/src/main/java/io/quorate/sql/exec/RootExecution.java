@@ -2,8 +2,8 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.sql.exec.dml.ChangeOperator;
 import io.quorate.sql.exec.dml.AfterEvents;
+import io.quorate.sql.exec.dml.ChangeOperator;
 import io.quorate.sql.exec.row.CommonOperators;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;

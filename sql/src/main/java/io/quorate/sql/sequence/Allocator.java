@@ -92,7 +92,9 @@ final class Allocator {
             if (!log(progression, Math.max(Math.max(ahead, batches), range.count()))) {
                 return null;
             }
-        } else if (!confirm(now)) { return null; }
+        } else if (!confirm(now)) {
+            return null;
+        }
         if (range.count() > 0) {
             logged -= range.count();
             position = new Counter(progression.last(range), true, owner);
@@ -102,7 +104,9 @@ final class Allocator {
 
     /// The last value that was served, or an empty range; null if ownership was lost.
     @Nullable ValueRange last() {
-        return confirm(env.clock().nanos()) ? new ValueRange(position.value(), position.called() ? 1 : 0) : null;
+        return confirm(env.clock().nanos())
+                ? new ValueRange(position.value(), position.called() ? 1 : 0)
+                : null;
     }
 
     /// Renews the lease if it has expired; false if ownership was lost.

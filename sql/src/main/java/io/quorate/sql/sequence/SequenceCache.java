@@ -44,7 +44,10 @@ public final class SequenceCache {
     public long next(SequenceDescriptor sequence, int wanted) {
         Batch batch = cached.remove(sequence.oid());
         if (batch != null && batch.sequence().equals(sequence) && batch.ready() == 0) {
-            batch = sequence.cache() > 1 || isNewest(batch) ? new Batch(sequence, batch.ranges(), wanted) : null;
+            batch =
+                    sequence.cache() > 1 || isNewest(batch)
+                            ? new Batch(sequence, batch.ranges(), wanted)
+                            : null;
         }
         if (batch == null || !batch.sequence().equals(sequence)) {
             batch = new Batch(sequence, new ArrayDeque<>(1), wanted);
@@ -66,12 +69,15 @@ public final class SequenceCache {
     /// Whether the values are consecutive, and the last that the sequence has served.
     private boolean isNewest(Batch batch) {
         long count = batch.ranges().stream().mapToLong(ValueRange::count).sum();
-        return sequences.isLast(batch.sequence(), batch.ranges().getFirst().first() + (count - 1) * batch.sequence().increment());
+        return sequences.isLast(
+                batch.sequence(),
+                batch.ranges().getFirst().first() + (count - 1) * batch.sequence().increment());
     }
 
     /// Lets all values be used without that check. For statements whose values were drawn together, in their order.
     public void markReady() {
-        cached.replaceAll((_, batch) -> new Batch(batch.sequence(), batch.ranges(), Long.MAX_VALUE));
+        cached.replaceAll(
+                (_, batch) -> new Batch(batch.sequence(), batch.ranges(), Long.MAX_VALUE));
     }
 
     private ValueRange draw(SequenceDescriptor sequence, int wanted) {

@@ -37,7 +37,9 @@ final class SequenceWire {
             out.putLong(progression.maximum());
             out.putBoolean(progression.cycles());
             out.putVarLong(Math.max(0, request.count()));
-if (request.count() == POSITION) { out.putBoolean(true); }
+            if (request.count() == POSITION) {
+                out.putBoolean(true);
+            }
         }
 
         @Override
@@ -54,7 +56,10 @@ if (request.count() == POSITION) { out.putBoolean(true); }
                     readCount(in));
         }
 
-private static long readCount(ByteReader in) { long count = in.getVarLong(); return in.remaining() > 0 && in.getBoolean() ? POSITION : count; }
+        private static long readCount(ByteReader in) {
+            long count = in.getVarLong();
+            return in.remaining() > 0 && in.getBoolean() ? POSITION : count;
+        }
     }
 
     private record ReplyCodec() implements Codec<Reply> {

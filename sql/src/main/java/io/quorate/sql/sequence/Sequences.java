@@ -1,6 +1,5 @@
 package io.quorate.sql.sequence;
 
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -8,6 +7,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.tso.api.Timestamp;
@@ -72,8 +72,8 @@ public final class Sequences {
     /// Whether no value has been drawn after this one, on any node.
     boolean isLast(SequenceDescriptor sequence, long value) {
         return ClusterFeature.SEQUENCE_POSITION.isActive(env)
-            ? draw(sequence, SequenceWire.POSITION).equals(new ValueRange(value, 1))
-            : position(sequence).equals(new SequencePosition(value, true));
+                ? draw(sequence, SequenceWire.POSITION).equals(new ValueRange(value, 1))
+                : position(sequence).equals(new SequencePosition(value, true));
     }
 
     void set(SequenceDescriptor sequence, long value, boolean called) {
@@ -178,7 +178,10 @@ public final class Sequences {
             release(slot);
             return null;
         }
-        ValueRange values = count == SequenceWire.POSITION ? allocator.last() : allocator.draw(progression, count);
+        ValueRange values =
+                count == SequenceWire.POSITION
+                        ? allocator.last()
+                        : allocator.draw(progression, count);
         if (values == null) {
             slot.allocator = null;
         }

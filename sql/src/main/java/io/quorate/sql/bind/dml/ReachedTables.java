@@ -1,6 +1,5 @@
 package io.quorate.sql.bind.dml;
 
-import java.util.Comparator;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.BoundStatement;
@@ -27,6 +26,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,12 +1,7 @@
 package io.quorate.sql.exec.constraint;
 
-import io.quorate.sql.catalog.TriggerDescriptor;
-import io.quorate.sql.nested.TriggerCall;
-import io.quorate.common.check.Check;
-import java.util.function.Predicate;
-import java.util.ArrayList;
-import java.util.List;
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
@@ -15,22 +10,24 @@ import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Gone;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
 import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.KeyEncoding;
 import io.quorate.sql.type.value.Datums;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The foreign key and uniqueness checks that a statement queues while it writes. They run at its end, among its
@@ -143,7 +140,8 @@ public final class ConstraintChecks {
 
     private final List<Queued> queue = new ArrayList<>(0);
 
-    // Indexes into the queue: the first check of the current row, of the next round, and of COPY's next batch.
+    // Indexes into the queue: the first check of the current row, of the next round, and of COPY's
+    // next batch.
     private int rowStart;
     private int roundStart;
     private int batchStart;
@@ -194,7 +192,8 @@ public final class ConstraintChecks {
     public void addTrigger(TriggerCall call) {
         TriggerQueue events = Check.present(triggers, "the table has triggers");
         for (Queued each : queue.subList(rowStart, queue.size())) {
-            if (each.position == events.nextNumber() && (each.isLastOfRow || precedes(call, each.check))) {
+            if (each.position == events.nextNumber()
+                    && (each.isLastOfRow || precedes(call, each.check))) {
                 each.position++;
                 hasTriggerBeforeReferences |= each.check instanceof Referring;
             }
@@ -207,11 +206,12 @@ public final class ConstraintChecks {
             // A row that changes its partition is deleted first, and then inserted.
             return call.event() == TriggerDescriptor.Event.DELETE;
         }
-        String name = switch (check) {
-            case Gone _ -> ACTION_TRIGGER;
-            case Referring _ -> REFERENCE_TRIGGER;
-            case Distinct _ -> UNIQUE_TRIGGER;
-        };
+        String name =
+                switch (check) {
+                    case Gone _ -> ACTION_TRIGGER;
+                    case Referring _ -> REFERENCE_TRIGGER;
+                    case Distinct _ -> UNIQUE_TRIGGER;
+                };
         return call.trigger().name().compareTo(name) <= 0;
     }
 
@@ -296,7 +296,7 @@ public final class ConstraintChecks {
                                 dependent,
                                 only(oldRow, dependent.referenced()),
                                 stays ? only(newRow, dependent.referenced()) : null));
-queue.getLast().isLastOfRow = stays;
+                queue.getLast().isLastOfRow = stays;
             }
         }
     }
@@ -307,8 +307,12 @@ queue.getLast().isLastOfRow = stays;
 
     boolean hasReferringRow(ByteSlice rowKey) {
         if (referringKeys == null) {
-referringKeys = new TreeSet<>();
-for (Queued each : queue) { if (each.check instanceof Referring row) { referringKeys.add(row.rowKey()); } }
+            referringKeys = new TreeSet<>();
+            for (Queued each : queue) {
+                if (each.check instanceof Referring row) {
+                    referringKeys.add(row.rowKey());
+                }
+            }
         }
         return referringKeys.contains(rowKey);
     }
@@ -432,7 +436,8 @@ for (Queued each : queue) { if (each.check instanceof Referring row) { referring
     }
 
     private void removeFromBatch(Predicate<Pending> isRemoved) {
-        queuedBytes -= batch().stream().filter(isRemoved).mapToLong(ConstraintChecks::bytesOf).sum();
+        queuedBytes -=
+                batch().stream().filter(isRemoved).mapToLong(ConstraintChecks::bytesOf).sum();
         queue.subList(batchStart, queue.size()).removeIf(each -> isRemoved.test(each.check));
         referringKeys = null;
     }

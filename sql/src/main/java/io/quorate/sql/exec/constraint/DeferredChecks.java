@@ -1,15 +1,9 @@
 package io.quorate.sql.exec.constraint;
 
-import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
-import io.quorate.sql.exec.spill.HeapSize;
-import io.quorate.sql.nested.TriggerCall;
-import io.quorate.common.env.Cancellation;
-import java.util.function.Consumer;
-import java.util.BitSet;
-import java.util.Arrays;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
@@ -18,8 +12,13 @@ import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
+import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -62,7 +62,6 @@ public final class DeferredChecks {
 
     /// Kept until the transaction ends or rolls back, since savepoints keep checks that are done.
     private final Reservation memory;
-
 
     private @Nullable Boolean allDeferred;
     private Map<Long, Boolean> deferred = Map.of();
@@ -189,10 +188,13 @@ public final class DeferredChecks {
 
     /// Whether checks or triggers are pending for rows of a table.
     public boolean concerns(long tableOid) {
-        return pending.stream().anyMatch(event -> switch (event) {
-case Pending check -> check.table().rows().table().oid() == tableOid;
-case Firing firing -> firing.call().table().oid() == tableOid;
-case Removed _ -> false; });
+        return pending.stream()
+                .anyMatch(event ->
+                        switch (event) {
+                            case Pending check -> check.table().rows().table().oid() == tableOid;
+                            case Firing firing -> firing.call().table().oid() == tableOid;
+                            case Removed _ -> false;
+                        });
     }
 
     /// Removes the checks of constraints that a statement has dropped.
@@ -205,7 +207,10 @@ case Removed _ -> false; });
             table.foreignKeys().forEach(key -> constraints.add(key.oid()));
             table.indexes().forEach(index -> constraints.add(index.oid()));
         }
-        remove(indexesOf(event -> event instanceof Pending check && !constraints.contains(check.constraintOid())));
+        remove(
+                indexesOf(event ->
+                        event instanceof Pending check
+                                && !constraints.contains(check.constraintOid())));
     }
 
     /// After a schema change, points the checks of foreign keys at the other table as it is now. Its rows may have moved to
@@ -217,9 +222,11 @@ case Removed _ -> false; });
             return;
         }
         CheckReplanner replanner = new CheckReplanner(changed.get(), planning);
-        if (pending.stream().anyMatch(event -> event instanceof Pending check && replanner.isOutdated(check))) {
+        if (pending.stream()
+                .anyMatch(event -> event instanceof Pending check && replanner.isOutdated(check))) {
             replace(new ArrayList<>(pending));
-            pending.replaceAll(event -> event instanceof Pending check ? replanner.current(check) : event);
+            pending.replaceAll(
+                    event -> event instanceof Pending check ? replanner.current(check) : event);
         }
     }
 
@@ -273,7 +280,8 @@ case Removed _ -> false; });
     }
 
     void add(TriggerCall call) {
-        memory.grow(FIRING_BYTES + HeapSize.of(new @Nullable Object[] {call.oldRow(), call.newRow()}));
+        memory.grow(
+                FIRING_BYTES + HeapSize.of(new @Nullable Object[] {call.oldRow(), call.newRow()}));
         pending.add(new Firing(call));
     }
 
@@ -297,11 +305,14 @@ case Removed _ -> false; });
     /// @param checker throws the first violation in a batch
     public void run(boolean isCommit, Consumer<List<Pending>> checker, Consumer<TriggerCall> fire) {
         while (true) {
-            BitSet due = indexesOf(event -> switch (event) {
-                case Pending check -> isCommit || !isDeferred(check);
-                case Firing firing -> isCommit || !isDeferred(firing.call().trigger());
-                case Removed _ -> false;
-            });
+            BitSet due =
+                    indexesOf(event ->
+                            switch (event) {
+                                case Pending check -> isCommit || !isDeferred(check);
+                                case Firing firing ->
+                                        isCommit || !isDeferred(firing.call().trigger());
+                                case Removed _ -> false;
+                            });
             due.andNot(claimed);
             if (due.isEmpty()) {
                 return;
@@ -320,8 +331,12 @@ case Removed _ -> false; });
     /// Tries all checks together when the first is due, because a trigger that breaks a constraint queues a check of its own.
     /// If that fails, each check runs in its turn.
     private void runRound(int[] due, Consumer<List<Pending>> checker, Consumer<TriggerCall> fire) {
-        boolean mayTryAll = Arrays.stream(due).noneMatch(index -> pending.get(index) instanceof Firing(TriggerCall call)
-            && !call.table().foreignKeys().isEmpty() && ConstraintChecks.precedesReferences(call.trigger()));
+        boolean mayTryAll =
+                Arrays.stream(due)
+                        .noneMatch(index ->
+                                pending.get(index) instanceof Firing(TriggerCall call)
+                                        && !call.table().foreignKeys().isEmpty()
+                                        && ConstraintChecks.precedesReferences(call.trigger()));
         int checked = 0;
         for (int i = 0; i < due.length; i++) {
             if (pending.get(due[i]) instanceof Firing(TriggerCall call)) {
@@ -331,7 +346,9 @@ case Removed _ -> false; });
                 while (checked < due.length && !(pending.get(due[checked]) instanceof Firing)) {
                     checked++;
                 }
-                if (mayTryAll && checked < due.length && passes(checksAt(due, i, due.length), checker)) {
+                if (mayTryAll
+                        && checked < due.length
+                        && passes(checksAt(due, i, due.length), checker)) {
                     checked = due.length;
                 } else {
                     mayTryAll = false;
@@ -342,7 +359,11 @@ case Removed _ -> false; });
     }
 
     private List<Pending> checksAt(int[] indexes, int from, int to) {
-        return Arrays.stream(indexes, from, to).mapToObj(pending::get).filter(Pending.class::isInstance).map(Pending.class::cast).toList();
+        return Arrays.stream(indexes, from, to)
+                .mapToObj(pending::get)
+                .filter(Pending.class::isInstance)
+                .map(Pending.class::cast)
+                .toList();
     }
 
     private static boolean passes(List<Pending> checks, Consumer<List<Pending>> checker) {

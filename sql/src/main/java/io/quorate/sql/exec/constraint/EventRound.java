@@ -42,13 +42,14 @@ public final class EventRound {
     /// Moves the deferred events to the transaction's queue, in their order.
     public void deferTo(DeferredChecks later) {
         Deque<Queued> immediate = new ArrayDeque<>();
-        Consumer<Queued> sortOut = each -> {
-            if (later.isDeferred(each.check)) {
-                later.add(each.check);
-            } else {
-                immediate.add(each);
-            }
-        };
+        Consumer<Queued> sortOut =
+                each -> {
+                    if (later.isDeferred(each.check)) {
+                        later.add(each.check);
+                    } else {
+                        immediate.add(each);
+                    }
+                };
         if (triggers != null && triggers.mayHaveDeferrable()) {
             triggers.forEachRow((call, number) -> {
                 if (later.isDeferred(call.trigger())) {
@@ -89,10 +90,12 @@ public final class EventRound {
 
     /// Runs the checks and statement triggers that precede an event. An action may move a statement trigger to the next round.
     private void runBefore(long number, Handler handler) {
-        takeChecksBefore(number, each -> {
-            endChangesBefore(each.position, handler);
-            handler.check(each.check);
-        });
+        takeChecksBefore(
+                number,
+                each -> {
+                    endChangesBefore(each.position, handler);
+                    handler.check(each.check);
+                });
         endChangesBefore(number, handler);
     }
 
@@ -103,7 +106,8 @@ public final class EventRound {
     }
 
     private void endChangesBefore(long number, Handler handler) {
-        while (triggers != null && triggers.takeEndedBefore(number) instanceof TriggerQueue.Change change) {
+        while (triggers != null
+                && triggers.takeEndedBefore(number) instanceof TriggerQueue.Change change) {
             handler.end(change);
         }
     }

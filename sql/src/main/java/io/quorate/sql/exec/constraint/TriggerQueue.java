@@ -1,6 +1,5 @@
 package io.quorate.sql.exec.constraint;
 
-import java.util.function.ObjLongConsumer;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
@@ -19,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -130,10 +129,15 @@ public final class TriggerQueue {
 
     /// Closes the transition tables of a trigger that is about to fire. Later cascades begin a new change.
     public void closeTablesOf(TriggerCall call) {
-        Change change = call.trigger().hasTransitionTables() ? find(call.table(), call.event()) : null;
-        if (change != null && change.oldTable == call.oldTable() && change.newTable == call.newTable()) {
+        Change change =
+                call.trigger().hasTransitionTables() ? find(call.table(), call.event()) : null;
+        if (change != null
+                && change.oldTable == call.oldTable()
+                && change.newTable == call.newTable()) {
             changes.remove(new Key(call.table().oid(), call.event()));
-            call.table().triggers().forEach(each -> kindNumbers.remove(new Key(each.oid(), call.event())));
+            call.table()
+                    .triggers()
+                    .forEach(each -> kindNumbers.remove(new Key(each.oid(), call.event())));
         }
     }
 
@@ -194,16 +198,26 @@ public final class TriggerQueue {
                 return;
             }
             for (@Nullable Object[] row : calls) {
-                TriggerCall kind = kinds.get(((Long) Check.present(row[1], "it has a kind")).intValue());
+                TriggerCall kind =
+                        kinds.get(((Long) Check.present(row[1], "it has a kind")).intValue());
                 action.accept(
-                    new TriggerCall(kind.table(), kind.trigger(), kind.event(), row[2], row[3], kind.oldTable(), kind.newTable()),
-                    (Long) Check.present(row[0], "it has a number"));
+                        new TriggerCall(
+                                kind.table(),
+                                kind.trigger(),
+                                kind.event(),
+                                row[2],
+                                row[3],
+                                kind.oldTable(),
+                                kind.newTable()),
+                        (Long) Check.present(row[0], "it has a number"));
             }
         }
 
         /// Takes the next change that ended before an event; null if there is none.
         @Nullable Change takeEndedBefore(long number) {
-            return !ended.isEmpty() && ended.getFirst().number < Math.min(number, end) ? ended.removeFirst() : null;
+            return !ended.isEmpty() && ended.getFirst().number < Math.min(number, end)
+                    ? ended.removeFirst()
+                    : null;
         }
 
         void close() {

@@ -66,7 +66,10 @@ public final class AfterEvents implements EventRound.Handler {
     /// With `session_replication_role = replica`, foreign keys neither check nor act.
     private static void dropForeignKeysOfReplica(Frame frame) {
         ConstraintChecks checks = frame.run().checks();
-        if (checks.size() > 0 && frame.call() instanceof TriggerHost host && host.firesTriggers() && host.isReplica()) {
+        if (checks.size() > 0
+                && frame.call() instanceof TriggerHost host
+                && host.firesTriggers()
+                && host.isReplica()) {
             checks.dropForeignKeys();
         }
     }

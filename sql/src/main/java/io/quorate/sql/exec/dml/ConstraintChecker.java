@@ -1,10 +1,5 @@
 package io.quorate.sql.exec.dml;
 
-import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
-import java.util.function.Consumer;
-import java.util.Collections;
-import java.util.Set;
-import java.util.ArrayDeque;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
@@ -13,16 +8,14 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
-import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Gone;
+import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
-import io.quorate.sql.exec.constraint.DeferredChecks;
-import io.quorate.sql.exec.constraint.TriggerQueue;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Invocations;
@@ -36,12 +29,16 @@ import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs queued [ConstraintChecks] for [AfterEvents]. A referential action runs when it is reached. Lookups of referenced rows
@@ -102,7 +99,8 @@ final class ConstraintChecker {
             case Gone each -> {
                 Cancellation.check();
                 gone.remove();
-                if (!(referring.isEmpty() && distinct.isEmpty()) && Triggers.exist(each.dependent().table())) {
+                if (!(referring.isEmpty() && distinct.isEmpty())
+                        && Triggers.exist(each.dependent().table())) {
                     flush();
                 }
                 handle(each, each.action());
@@ -131,16 +129,20 @@ final class ConstraintChecker {
     /// lock keeps other transactions out, and if this one removes the key, it searches for the referring rows.
     private void checkReferences() {
         if (!referring.isEmpty() && foundAhead.isEmpty() && frame.run().checks().mayLockAhead()) {
-            upcoming.stream().limit(LOOKAHEAD_CHECKS).forEach(each -> {
-                foundAhead.put(each, true);
-                referring.add(each);
-            });
+            upcoming.stream()
+                    .limit(LOOKAHEAD_CHECKS)
+                    .forEach(each -> {
+                        foundAhead.put(each, true);
+                        referring.add(each);
+                    });
         }
-        lookUp(referring, missing -> {
-            if (foundAhead.replace(missing, false) == null) {
-                refuse(missing);
-            }
-        });
+        lookUp(
+                referring,
+                missing -> {
+                    if (foundAhead.replace(missing, false) == null) {
+                        refuse(missing);
+                    }
+                });
         referring.clear();
     }
 
@@ -151,7 +153,9 @@ final class ConstraintChecker {
         for (Pending check : checks) {
             if (check instanceof Referring row && !refersToItself(row)) {
                 referring.add(row);
-            } else if (check instanceof Distinct row && row.index().isExclusion() && !(hasTriggers && row.deferral().isDeferrable())) {
+            } else if (check instanceof Distinct row
+                    && row.index().isExclusion()
+                    && !(hasTriggers && row.deferral().isDeferrable())) {
                 distinct.add(row);
             }
         }
@@ -251,8 +255,7 @@ final class ConstraintChecker {
     }
 
     /// The referring table's BEFORE triggers, defaults and checks need no privileges of the role that caused the action.
-    private boolean followAsOwner(
-            Gone change, Action action, TargetRows targets) {
+    private boolean followAsOwner(Gone change, Action action, TargetRows targets) {
         return frame.call() instanceof TriggerHost host
                 ? host.runReferentialAction(
                         change.dependent().table().rows().table().oid(),
@@ -343,8 +346,7 @@ final class ConstraintChecker {
         }
     }
 
-    private @Nullable Object coerced(
-            Coercion coercion, @Nullable Object value) {
+    private @Nullable Object coerced(Coercion coercion, @Nullable Object value) {
         return value == null || coercion.isIdentity()
                 ? value
                 : coercion.apply(value, frame.context().call().format());
@@ -357,7 +359,8 @@ final class ConstraintChecker {
             ByteSlice key = next.isPartlyNull() ? null : keyOf(next);
             if (key != null) {
                 wanted.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(next);
-            } else { onMissing.accept(next);
+            } else {
+                onMissing.accept(next);
             }
             if (wanted.size() == LOCK_BATCH_KEYS) {
                 lock(wanted, onMissing);
@@ -393,7 +396,11 @@ final class ConstraintChecker {
         Transaction transaction = frame.context().transaction();
         List<LockedRow> locked = transaction.lock(keys, RowLock.KEY_SHARE, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
-if (locked.get(i).value() == null) { wanted.getOrDefault(keys.get(i), List.of()).forEach(onMissing); } } }
+            if (locked.get(i).value() == null) {
+                wanted.getOrDefault(keys.get(i), List.of()).forEach(onMissing);
+            }
+        }
+    }
 
     /// Throws 23503 for a row whose referenced row is missing, unless it no longer refers to that.
     private void refuse(Referring row) {
@@ -499,8 +506,7 @@ if (locked.get(i).value() == null) { wanted.getOrDefault(keys.get(i), List.of())
                 .withObject(ErrorObject.ofConstraint(referring.schema(), referring.name(), name));
     }
 
-    private String keyText(
-            TableDescriptor table, int[] positions, @Nullable Object[] row) {
+    private String keyText(TableDescriptor table, int[] positions, @Nullable Object[] row) {
         List<String> names = new ArrayList<>();
         List<String> values = new ArrayList<>();
         for (int position : positions) {

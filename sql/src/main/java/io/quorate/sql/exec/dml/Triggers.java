@@ -1,7 +1,5 @@
 package io.quorate.sql.exec.dml;
 
-import io.quorate.sql.exec.constraint.ConstraintChecks;
-import java.util.function.Consumer;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
@@ -11,7 +9,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.catalog.TriggerDescriptor.Timing;
-import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.TriggerQueue;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.nested.TriggerCall;
@@ -22,6 +20,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Changes rows one at a time where there are triggers, so that each BEFORE trigger sees the earlier rows. AFTER triggers are
@@ -50,12 +49,12 @@ public final class Triggers {
         this.host = host;
         this.frame = frame;
         checks = frame.run().checks();
-queue = checks.triggers(frame.run().workspace());
+        queue = checks.triggers(frame.run().workspace());
     }
 
     /// Null if the table and its members have none.
     static @Nullable Triggers of(PlanNode.ChangedTable changed, Frame frame) {
-if (!exist(changed)) {
+        if (!exist(changed)) {
             return null;
         }
         TriggerHost host = (TriggerHost) frame.call();
@@ -64,7 +63,8 @@ if (!exist(changed)) {
 
     static boolean exist(PlanNode.ChangedTable changed) {
         PlanNode.Members members = changed.members();
-        return !changed.rows().table().triggers().isEmpty() || (members != null && members.tree().hasTriggers());
+        return !changed.rows().table().triggers().isEmpty()
+                || (members != null && members.tree().hasTriggers());
     }
 
     /// For an INSERT that may get no row at all.
@@ -104,7 +104,11 @@ if (!exist(changed)) {
     }
 
     /// Passes the statement triggers that apply to the action.
-    static void forStatement(TriggerQueue.Change change, Timing timing, TriggerHost host, Consumer<TriggerCall> action) {
+    static void forStatement(
+            TriggerQueue.Change change,
+            Timing timing,
+            TriggerHost host,
+            Consumer<TriggerCall> action) {
         for (TriggerDescriptor trigger : change.table().triggers()) {
             if (!trigger.isForEachRow()
                     && trigger.timing() == timing
@@ -134,7 +138,7 @@ if (!exist(changed)) {
 
     /// Null if a trigger skips the row. It cannot send the row to another partition.
     @Nullable Object @Nullable [] beforeInsert(TableWriter writer, @Nullable Object[] given) {
-checks.beginRow();
+        checks.beginRow();
         if (!(writer instanceof TreeWriter tree)) {
             return own().rewrite(Timing.BEFORE, null, given, (_, _) -> {});
         }
@@ -189,7 +193,7 @@ checks.beginRow();
         }
         ByteSlice newKey = writer.checkUpdate(key, row);
         writer.checkViews(row);
-checks.beginRow();
+        checks.beginRow();
         writer.removeOld(key, oldRow, newKey, row);
         writer.writeNew(key, oldRow, newKey, row);
         triggers.queueAfter(Event.UPDATE, oldRow, row);
@@ -207,14 +211,14 @@ checks.beginRow();
         @Nullable Object[] row = beforeInsert(writer, given);
         if (row == null) {
             writer.noteDeleted(key, oldRow);
-at(key).queueAfter(Event.DELETE, oldRow, null);
+            at(key).queueAfter(Event.DELETE, oldRow, null);
             capture(Event.UPDATE, oldRow, null);
             return null;
         }
         ByteSlice newKey = writer.checkUpdate(key, row);
         writer.checkViews(row);
         writer.writeNew(key, oldRow, newKey, row);
-at(key).queueAfter(Event.DELETE, oldRow, null);
+        at(key).queueAfter(Event.DELETE, oldRow, null);
         at(newKey).queueAfter(Event.INSERT, null, row);
         capture(Event.UPDATE, oldRow, row);
         return new Updated(newKey, row);
@@ -226,7 +230,7 @@ at(key).queueAfter(Event.DELETE, oldRow, null);
         if (!triggers.allowDelete(Timing.BEFORE, row)) {
             return false;
         }
-checks.beginRow();
+        checks.beginRow();
         writer.delete(key, row);
         triggers.queueAfter(Event.DELETE, row, null);
         capture(Event.DELETE, row, null);

@@ -1,22 +1,23 @@
 package io.quorate.sql.exec.expression;
 
-import java.util.stream.Stream;
-import java.util.Set;
-import io.quorate.sql.catalog.BuiltInTrigger;
-import io.quorate.sql.catalog.TriggerDescriptor.Timing;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.BuiltInTrigger;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.TriggerDescriptor.Timing;
 import io.quorate.sql.exec.runtime.Batching;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides a plan's [Batching].
 final class BatchingRules {
-    private static final Set<String> SESSION_STATE_FUNCTIONS = Set.of("nextval", "currval", "lastval", "setval", "current_setting", "set_config");
+    private static final Set<String> SESSION_STATE_FUNCTIONS =
+            Set.of("nextval", "currval", "lastval", "setval", "current_setting", "set_config");
 
     private BatchingRules() {}
 
@@ -43,7 +44,11 @@ final class BatchingRules {
 
     /// Whether it reads or changes a sequence or a setting. No snapshot hides those changes.
     static boolean usesSessionState(Expr expr) {
-        return Exprs.any(expr, each -> each instanceof Expr.Call call && SESSION_STATE_FUNCTIONS.contains(call.callee().name()));
+        return Exprs.any(
+                expr,
+                each ->
+                        each instanceof Expr.Call call
+                                && SESSION_STATE_FUNCTIONS.contains(call.callee().name()));
     }
 
     static boolean usesSessionState(List<Scalar> scalars) {
@@ -51,13 +56,21 @@ final class BatchingRules {
     }
 
     /// Whether a trigger or RETURNING may use session state between two rows of a change.
-    static boolean observesRows(PlanNode.ChangedTable table, Event event, @Nullable List<Scalar> returning) {
-        if (returning != null && returning.stream().anyMatch(each -> usesSessionState(each.expr()) || Exprs.callsRoutine(each.expr()))) {
+    static boolean observesRows(
+            PlanNode.ChangedTable table, Event event, @Nullable List<Scalar> returning) {
+        if (returning != null
+                && returning.stream()
+                        .anyMatch(each ->
+                                usesSessionState(each.expr()) || Exprs.callsRoutine(each.expr()))) {
             return true;
         }
         return Stream.concat(Stream.of(table.rows().table()), table.keys().tables().stream())
-            .flatMap(each -> each.triggers().stream())
-            .anyMatch(trigger -> trigger.isForEachRow() && trigger.timing() != Timing.AFTER && trigger.events().contains(event) && BuiltInTrigger.of(trigger) == null);
+                .flatMap(each -> each.triggers().stream())
+                .anyMatch(trigger ->
+                        trigger.isForEachRow()
+                                && trigger.timing() != Timing.AFTER
+                                && trigger.events().contains(event)
+                                && BuiltInTrigger.of(trigger) == null);
     }
 
     /// @param isInputPure whether nothing below the node has side effects

@@ -1,8 +1,8 @@
 package io.quorate.sql.exec.expression;
 
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Batching;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Evaluators;
@@ -68,7 +68,9 @@ public final class PlanCompiler {
         PlanCompiler compiler = new PlanCompiler();
         roots.forEach(root -> compiler.node(root, Demands.Demand.ALL));
         compiler.generated(generated);
-if (compiler.callsVolatileRoutine) { compiler.rowByRow.addAll(compiler.withRoutineCalls); }
+        if (compiler.callsVolatileRoutine) {
+            compiler.rowByRow.addAll(compiler.withRoutineCalls);
+        }
         return new Evaluators(
                 compiler.compiled,
                 compiler.changesSettings ? new Batching() : compiler.batching,
@@ -212,9 +214,16 @@ if (compiler.callsVolatileRoutine) { compiler.rowByRow.addAll(compiler.withRouti
     }
 
     private void insert(PlanNode.Insert insert) {
-        boolean isObserved = usesSessionState && BatchingRules.observesRows(insert.table(), Event.INSERT, insert.returning());
+        boolean isObserved =
+                usesSessionState
+                        && BatchingRules.observesRows(
+                                insert.table(), Event.INSERT, insert.returning());
         table(insert.table()).scalars(insert.returning());
-        if (isObserved) { rowByRow.add(insert); rowByRow.add(insert.input()); } else if (insert.input() instanceof PlanNode.Project project && withOneEffect.contains(project)) {
+        if (isObserved) {
+            rowByRow.add(insert);
+            rowByRow.add(insert.input());
+        } else if (insert.input() instanceof PlanNode.Project project
+                && withOneEffect.contains(project)) {
             int position = BatchingRules.sequenceColumn(project);
             if (position >= 0) {
                 batching.addSequenceColumn(insert, position);
@@ -228,7 +237,8 @@ if (compiler.callsVolatileRoutine) { compiler.rowByRow.addAll(compiler.withRouti
 
     private void update(PlanNode.Update update) {
         table(update.table()).scalars(update.values()).scalars(update.returning());
-        if (BatchingRules.usesSessionState(update.values()) && BatchingRules.observesRows(update.table(), Event.UPDATE, update.returning())) {
+        if (BatchingRules.usesSessionState(update.values())
+                && BatchingRules.observesRows(update.table(), Event.UPDATE, update.returning())) {
             rowByRow.add(update);
         }
     }
@@ -238,8 +248,10 @@ if (compiler.callsVolatileRoutine) { compiler.rowByRow.addAll(compiler.withRouti
         for (PlanNode.MergeBranch branch : merge.branches()) {
             scalar(branch.condition());
             switch (branch.action()) {
-                case PlanNode.MergeAction.Update update -> mergeValues(merge, Event.UPDATE, update.values());
-                case PlanNode.MergeAction.Insert insert -> mergeValues(merge, Event.INSERT, insert.row());
+                case PlanNode.MergeAction.Update update ->
+                        mergeValues(merge, Event.UPDATE, update.values());
+                case PlanNode.MergeAction.Insert insert ->
+                        mergeValues(merge, Event.INSERT, insert.row());
                 case PlanNode.MergeAction.Delete _, PlanNode.MergeAction.Nothing _ -> {}
             }
         }
@@ -247,7 +259,8 @@ if (compiler.callsVolatileRoutine) { compiler.rowByRow.addAll(compiler.withRouti
 
     private void mergeValues(PlanNode.Merge merge, Event event, List<Scalar> values) {
         scalars(values);
-        if (BatchingRules.usesSessionState(values) && BatchingRules.observesRows(merge.table(), event, null)) {
+        if (BatchingRules.usesSessionState(values)
+                && BatchingRules.observesRows(merge.table(), event, null)) {
             rowByRow.add(merge);
         }
     }

@@ -1,6 +1,5 @@
 package io.quorate.sql.session.forward;
 
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -9,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -359,7 +359,10 @@ public final class Forwarder implements TransactionListener {
         for (int i = 0; i < all.size(); i++) {
             Candidate each = all.get(i);
             if (each.plan() != lastPlan) {
-                hasLocked |= each.writes() && !(each.plan().physical().root() instanceof PlanNode.Insert insert && insert.conflict() == null);
+                hasLocked |=
+                        each.writes()
+                                && !(each.plan().physical().root() instanceof PlanNode.Insert insert
+                                        && insert.conflict() == null);
             } else if (hasLocked) {
                 return all.subList(0, i);
             }
@@ -369,7 +372,10 @@ public final class Forwarder implements TransactionListener {
 
     /// Whether every run draws as many sequence values, and before it locks a row.
     private static boolean insertsFixedRows(PhysicalPlan plan) {
-        return plan.root() instanceof PlanNode.Insert insert && (insert.conflict() == null || insert.conflict().values().stream().noneMatch(value -> Exprs.isVolatile(value.expr())))
+        return plan.root() instanceof PlanNode.Insert insert
+                && (insert.conflict() == null
+                        || insert.conflict().values().stream()
+                                .noneMatch(value -> Exprs.isVolatile(value.expr())))
                 && (insert.input() instanceof PlanNode.Project project
                                 ? project.input()
                                 : insert.input())

@@ -1,6 +1,5 @@
 package io.quorate.sql.session.routine;
 
-import java.util.function.Supplier;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Schema;
@@ -13,6 +12,7 @@ import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.session.state.SessionScope;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates the conditions of triggers and calls their functions. For the session's thread.

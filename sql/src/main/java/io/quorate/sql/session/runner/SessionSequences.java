@@ -75,7 +75,9 @@ public final class SessionSequences {
         noteCurrent(state);
         cache.clear();
         cache.putBack(state.drawn(), schema);
-if (!mayDraw) { cache.markReady(); }
+        if (!mayDraw) {
+            cache.markReady();
+        }
     }
 
     /// Takes over the values of `currval` and `lastval` alone.

@@ -102,7 +102,9 @@ record StatementCalls(
 
     @Override
     public <T> T runReferentialAction(long tableOid, Supplier<T> action) {
-        return session().roles().asOwnerOf(schema, tableOid, () -> functions.triggers().asInternalTrigger(action));
+        return session()
+                .roles()
+                .asOwnerOf(schema, tableOid, () -> functions.triggers().asInternalTrigger(action));
     }
 
     @Override

@@ -9,13 +9,11 @@ import io.quorate.sql.access.ErrorDetails;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.exec.Execution;
-import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Stages;
@@ -30,10 +28,8 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.LockChecks;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -239,13 +235,17 @@ public final class StatementRunner {
             return;
         }
         StatementContext parent = beginUtility();
-        transactions.deferred().run(isCommit, this::checkDeferred,
-                call -> {
-                    Schema schema = transactions.schema();
-                    if (schema.tableWithPart(call.trigger().oid()) != null) {
-                        ((TriggerHost) child(parent, schema).calls()).fire(call);
-                    }
-                });
+        transactions
+                .deferred()
+                .run(
+                        isCommit,
+                        this::checkDeferred,
+                        call -> {
+                            Schema schema = transactions.schema();
+                            if (schema.tableWithPart(call.trigger().oid()) != null) {
+                                ((TriggerHost) child(parent, schema).calls()).fire(call);
+                            }
+                        });
     }
 
     /// Runs deferred checks, on newer snapshots while they meet newer rows.
@@ -258,7 +258,8 @@ public final class StatementRunner {
 
                     @Override
                     public Boolean run() {
-                        DeferredChecker.check(checks,
+                        DeferredChecker.check(
+                                checks,
                                 child(parent, transactions.schema()).execution(NO_PARAMETERS));
                         return true;
                     }

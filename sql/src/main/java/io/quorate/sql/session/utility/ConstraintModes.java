@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TransactionStatement.SetConstraints;
 import io.quorate.sql.session.runner.StatementRunner;

@@ -123,19 +123,24 @@ class RoundTripsTest {
         far.ask("CREATE TABLE shelves (id int PRIMARY KEY)");
         far.ask("CREATE TABLE books (shelf int PRIMARY KEY REFERENCES shelves DEFERRABLE)");
         far.ask("INSERT INTO shelves SELECT generate_series(1, 180)");
-        far.ask("CREATE FUNCTION idle() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM 1; RETURN NULL; END'");
-        far.ask("CREATE CONSTRAINT TRIGGER idle AFTER INSERT ON books DEFERRABLE FOR EACH ROW EXECUTE FUNCTION idle()");
+        far.ask(
+                "CREATE FUNCTION idle() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM 1; RETURN NULL; END'");
+        far.ask(
+                "CREATE CONSTRAINT TRIGGER idle AFTER INSERT ON books DEFERRABLE FOR EACH ROW EXECUTE FUNCTION idle()");
         far.ask("CREATE TRIGGER idle AFTER DELETE ON shelves FOR EACH ROW EXECUTE FUNCTION idle()");
         far.ask("BEGIN");
         far.ask("SET LOCAL statement_forwarding = off");
         SoftAssertions softly = new SoftAssertions();
-        for (String statement : List.of(
-                "DELETE FROM shelves WHERE id > 120",
-                "INSERT INTO books SELECT generate_series(1, 60)",
-                "SET CONSTRAINTS ALL DEFERRED",
-                "INSERT INTO books SELECT generate_series(61, 120)",
-                "COMMIT")) {
-            softly.assertThat(far.measure(List.of(List.of(statement))).counted()).as(statement).isLessThan(15);
+        for (String statement :
+                List.of(
+                        "DELETE FROM shelves WHERE id > 120",
+                        "INSERT INTO books SELECT generate_series(1, 60)",
+                        "SET CONSTRAINTS ALL DEFERRED",
+                        "INSERT INTO books SELECT generate_series(61, 120)",
+                        "COMMIT")) {
+            softly.assertThat(far.measure(List.of(List.of(statement))).counted())
+                    .as(statement)
+                    .isLessThan(15);
         }
         softly.assertAll();
     }

@@ -161,10 +161,14 @@ final class Shop implements AutoCloseable {
 
     /// As [#ask], for a statement that waits while others [run elsewhere][#runElsewhere].
     List<String> askDuring(String statement, String... others) {
-        owner.env().tasks().start("elsewhere", () -> {
-            Cancellation.sleep(owner.env(), 10 * ROUND_TRIP_NANOS);
-            Arrays.stream(others).forEach(owner.sql()::execute);
-        });
+        owner.env()
+                .tasks()
+                .start(
+                        "elsewhere",
+                        () -> {
+                            Cancellation.sleep(owner.env(), 10 * ROUND_TRIP_NANOS);
+                            Arrays.stream(others).forEach(owner.sql()::execute);
+                        });
         return ask(statement);
     }
 
