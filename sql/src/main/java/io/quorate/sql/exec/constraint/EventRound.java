@@ -106,8 +106,11 @@ public final class EventRound {
     }
 
     private void endChangesBefore(long number, Handler handler) {
-        while (triggers != null
-                && triggers.takeEndedBefore(number) instanceof TriggerQueue.Change change) {
+        while (true) {
+            TriggerQueue.Change change = triggers == null ? null : triggers.takeEndedBefore(number);
+            if (change == null) {
+                return;
+            }
             handler.end(change);
         }
     }
