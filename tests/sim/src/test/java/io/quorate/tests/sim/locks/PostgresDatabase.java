@@ -51,6 +51,12 @@ public record PostgresDatabase(PostgresServer server) implements Interleaving.Da
         }
 
         @Override
+        public String ask(String statements) {
+            assertThat(answer).as("the connection is free for %s", statements).isDone();
+            return execute(connection, statements);
+        }
+
+        @Override
         public boolean isDone() {
             return endsWithin(Duration.ofMillis(10));
         }

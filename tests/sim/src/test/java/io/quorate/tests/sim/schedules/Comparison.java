@@ -2,6 +2,7 @@ package io.quorate.tests.sim.schedules;
 
 import io.quorate.tests.sim.locks.SimulatedDatabase;
 import io.quorate.tests.sim.schedules.History.Event;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ final class Comparison implements AutoCloseable {
     private final Runner postgres;
     private final long clusterSeed;
     private Schema schema;
+    private Oracle oracle;
     private @Nullable SimulatedDatabase cluster;
     private @Nullable Runner quorate;
 
@@ -22,6 +24,18 @@ final class Comparison implements AutoCloseable {
         this.postgres = postgres;
         this.schema = schema;
         this.clusterSeed = clusterSeed;
+        oracle = new Oracle(postgres);
+    }
+
+    /// The first candidate in which a session waits on PostgreSQL, where a run is cheap, or else the last.
+    Schedule choose(List<Schedule> candidates) {
+        open();
+        for (Schedule candidate : candidates) {
+            if (oracle.run(candidate).has(Event::waited)) {
+                return candidate;
+            }
+        }
+        return candidates.getLast();
     }
 
     Verdict judge(Schedule schedule) {
@@ -39,7 +53,7 @@ final class Comparison implements AutoCloseable {
                     false,
                     schema.script() + "# " + schedule);
         }
-        Oracle oracle = new Oracle(postgres);
+
         String fault;
         if (check.startsWith("ERROR")) {
             fault = "ADMIN CHECK TABLE gives " + check;
@@ -105,6 +119,7 @@ final class Comparison implements AutoCloseable {
     private Runner open() {
         if (quorate == null) {
             postgres.install(schema);
+            oracle = new Oracle(postgres);
             cluster = new SimulatedDatabase(clusterSeed);
             quorate = new Runner(cluster);
             quorate.install(schema);

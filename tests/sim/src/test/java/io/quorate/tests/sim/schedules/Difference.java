@@ -41,11 +41,8 @@ enum Difference {
                                                                                     .equals(
                                                                                             theirs
                                                                                                     .step())
-                                                                            && ours.start()
-                                                                                    <= event.end()
-                                                                            && ours.end()
-                                                                                    >= event
-                                                                                            .end()))),
+                                                                            && ours.isRunningAt(
+                                                                                    event.end())))),
                     Difference::forcedFailure);
         }
     },
@@ -67,6 +64,23 @@ enum Difference {
                                                                     history.settings(other)
                                                                             .isOptimistic())),
                             Difference::skipped);
+        }
+    },
+
+    /// NOWAIT and SKIP LOCKED notice which rows an unfinished statement has locked so far, which no replay can arrange.
+    PARTIAL_LOCKS {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            (event.failedWith("55P03")
+                                            || (!event.failed()
+                                                    && event.step().sql().endsWith("SKIP LOCKED")))
+                                    && history.has(other ->
+                                            !other.equals(event)
+                                                    && other.waited()
+                                                    && other.isRunningAt(event.end())),
+                    Difference::skipped);
         }
     },
 
@@ -117,7 +131,7 @@ enum Difference {
 
     /// Keeps only the statement's effect on the snapshot and status of its transaction.
     private static Event skipped(Event event) {
-        if (event.failedWith("25P02")) {
+        if (event.failedWith("25P02") || event.step().kind() == Kind.SAVEPOINT) {
             return event;
         }
         return event.failed() ? forcedFailure(event) : event.replacedBy("SELECT 1", "1");

@@ -27,7 +27,7 @@ final class Features {
                     new Feature(0.5, Features::indexes),
                     new Feature(0.6, Features::foreignKeys),
                     new Feature(0.35, Features::views),
-                    new Feature(0.4, Features::functions),
+                    new Feature(0.5, Features::functions),
                     new Feature(0.4, Features::trigger),
                     new Feature(0.2, Features::trigger),
                     new Feature(0.2, Features::sequences),
@@ -65,6 +65,9 @@ final class Features {
             g.rule("table", table);
             g.rule("relation", table);
         }
+        // Features and statements meet on one table more often than on the other.
+        String busy = g.anyTable();
+        g.rule("table", busy, busy);
         g.define("CREATE TABLE log (id int, r int, u int, n int)");
         g.schema.tables().add("log");
         g.rule("old", "1", "2");
@@ -182,9 +185,12 @@ final class Features {
     }
 
     private static void cursors(Grammar g) {
-        g.rule(
-                "block",
-                "DECLARE c CURSOR FOR SELECT id, n FROM {relation} ORDER BY id FOR {strength}; FETCH 1 FROM c; FETCH ALL FROM c; CLOSE c");
+        // A cursor over several partitions locks its rows at DECLARE, not as they are fetched.
+        if (g.partitioned.isEmpty()) {
+            g.rule(
+                    "block",
+                    "DECLARE c CURSOR FOR SELECT id, n FROM {relation} ORDER BY id FOR {strength}; FETCH 1 FROM c; FETCH ALL FROM c; CLOSE c");
+        }
         g.rule(
                 "write",
                 "DO 'DECLARE x record;BEGIN FOR x IN SELECT id, n FROM %1$s ORDER BY id FOR UPDATE LOOP UPDATE %1$s SET n = x.n + 1 WHERE id = x.id;END LOOP;END'"
@@ -277,14 +283,16 @@ final class Features {
         if (g.chance(0.3)) {
             g.change(function(g, table), first);
         }
+        g.rule("where", "{calling}", "{calling}");
         // CASE fixes the rows for which the function is called, whatever the plan.
         g.rule(
-                "where",
+                "calling",
                 "id = 1 AND CASE WHEN id = 1 THEN f(id) > 0 END",
                 "id = 2 AND CASE WHEN id = 2 THEN f({old}) > 0 END");
         g.rule(
                 "write",
                 "SELECT f({key})",
+                "UPDATE {relation} SET {set} WHERE {calling}{returning}",
                 "UPDATE {relation} SET n = n + f({old}) WHERE id = {key}{returning}",
                 "INSERT INTO {relation} VALUES ({new}, {old}, NULL, f({key}))");
     }
@@ -295,6 +303,7 @@ final class Features {
                                 "sql STABLE AS 'SELECT n FROM @ WHERE id = k'",
                                 "plpgsql AS 'BEGIN RETURN (SELECT n FROM @ WHERE id = k);END'",
                                 "sql AS 'SELECT n FROM @ WHERE id = k FOR UPDATE'",
+                                "sql AS 'SELECT n FROM @ WHERE id = k FOR NO KEY UPDATE'",
                                 "sql AS 'SELECT n FROM @ WHERE id = k FOR SHARE'",
                                 "sql AS 'UPDATE @ SET n = n + 1000 WHERE id = k RETURNING n'",
                                 "plpgsql AS 'DECLARE m int;BEGIN SELECT n INTO m FROM @ WHERE id = k FOR UPDATE;INSERT INTO log VALUES (k, 0, 0, m);RETURN m;END'",

@@ -83,7 +83,8 @@ final class Grammar {
         return choices[random.nextInt(choices.length)];
     }
 
+    /// Draws a table as the symbol `table` does.
     String anyTable() {
-        return tables.get(random.nextInt(tables.size()));
+        return oneOf(alternatives("table").toArray(String[]::new));
     }
 }

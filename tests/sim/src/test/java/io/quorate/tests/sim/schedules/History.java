@@ -34,6 +34,10 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
             return end > start;
         }
 
+        boolean isRunningAt(int time) {
+            return start <= time && time <= end;
+        }
+
         Event replacedBy(String sql, String expected) {
             return new Event(step.withSql(sql), start, end, blockers, expected);
         }

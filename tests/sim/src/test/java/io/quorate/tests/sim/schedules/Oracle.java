@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -28,6 +29,7 @@ final class Oracle {
 
     /// Says why the outcome is right; empty if it is not.
     Optional<String> explain(Schedule schedule, History ours) {
+        runs.keySet().retainAll(Set.of(schedule));
         if (ours.hasOutcomeOf(run(schedule))) {
             return Optional.of(SAME);
         }
@@ -52,7 +54,7 @@ final class Oracle {
         return runs.computeIfAbsent(schedule, postgres::run);
     }
 
-    /// Whether any run on PostgreSQL so far has had such an event.
+    /// Whether any run of the present search has had such an event.
     boolean saw(Predicate<Event> condition) {
         return runs.values().stream().anyMatch(run -> run.has(condition));
     }

@@ -12,9 +12,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Draws one schedule from a grammar.
 final class Schedules {
+    private static final int CANDIDATES = 4;
     private static final Pattern SYMBOL = Pattern.compile("\\{(\\w+)}");
 
     /// Symbols that mostly repeat their first choice within a schedule, so that sessions conflict.
@@ -28,14 +30,18 @@ final class Schedules {
     private int session;
     private int transaction;
 
-    private Schedules(Grammar grammar, long seed) {
+    private Schedules(Grammar grammar, SplittableRandom random) {
         this.grammar = grammar;
         changes = new ArrayList<>(grammar.changes);
-        random = new SplittableRandom(seed);
+        this.random = random;
     }
 
-    static Schedule draw(Grammar grammar, long seed) {
-        return new Schedules(grammar, seed).schedule();
+    /// The schedules of a seed, among which [Comparison#choose] takes one.
+    static List<Schedule> candidates(Grammar grammar, long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        return Stream.generate(() -> new Schedules(grammar, random).schedule())
+                .limit(CANDIDATES)
+                .toList();
     }
 
     private Schedule schedule() {

@@ -51,7 +51,7 @@ class SchedulesTest {
         Grammar grammar = Features.draw(schemaSeed);
         try (Comparison comparison = new Comparison(postgres, grammar.schema, schemaSeed)) {
             for (long seed = first; seed < end; seed++) {
-                Schedule schedule = Schedules.draw(grammar, seed);
+                Schedule schedule = comparison.choose(Schedules.candidates(grammar, seed));
                 Comparison.Verdict verdict = comparison.judge(schedule);
                 counts.merge(verdict.passes() ? verdict.reason() : "failed", 1, Integer::sum);
                 withWaits += verdict.waited() ? 1 : 0;
