@@ -33,7 +33,10 @@ record DuplicateCheck(
             Cancellation.step();
             boolean isLocked = locks.protectsValue(mutation.key());
             hasLocks |= isLocked;
-            if (isLocked || (mutation.mode().covers(RowLock.SHARE) && !mutation.mustNotExist())) {
+            if (isLocked
+                    || (mutation.mode().covers(RowLock.SHARE)
+                            && !mutation.mustNotExist()
+                            && !mutation.conflictFloor().equals(CommitPlan.NO_FLOOR))) {
                 byFloor.computeIfAbsent(mutation.conflictFloor(), _ -> new ArrayList<>())
                         .add(mutation.key());
             }

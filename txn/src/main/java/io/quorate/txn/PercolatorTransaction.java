@@ -2,6 +2,8 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
@@ -20,6 +22,7 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.NestedWrites;
 import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.internal.BlindInserts;
 import io.quorate.txn.internal.ConstraintTransaction;
 import io.quorate.txn.internal.InsertChecks;
 import io.quorate.txn.internal.InternalTransaction;
@@ -40,7 +43,11 @@ import org.jspecify.annotations.Nullable;
 /// rest to its parts: [TransactionLifetime], [Snapshots], [TransactionReads], [RowLocking], [TransactionWrites] and
 /// [TransactionEnd]. Each of them uses only those named before it.
 final class PercolatorTransaction
-        implements InternalTransaction, InsertChecks, LockChecks, ConstraintTransaction {
+        implements InternalTransaction,
+                InsertChecks,
+                BlindInserts,
+                LockChecks,
+                ConstraintTransaction {
     private static final TransactionOptions READ_ONLY =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, true, true, 0);
 
@@ -165,6 +172,7 @@ final class PercolatorTransaction
     /// The writes so far belong to earlier statements.
     void markStatement() {
         statementMark = buffer.mark();
+        writes.setBlind(false);
         nestedWrites = null;
         buffer.hideNothing();
     }
@@ -208,7 +216,7 @@ final class PercolatorTransaction
         lifetime.checkRunning();
         // Keys that were computed from outdated rows are not worth a lock.
         locks.runs().requireCurrent();
-        locking.takeDeferred();
+        runCheck(locking::takeDeferred);
     }
 
     @Override
@@ -231,6 +239,7 @@ final class PercolatorTransaction
         NestedWrites earlier = nestedWrites;
         BooleanSupplier ownPlan = isPlanValid;
         Runnable resumeView = nesting == Nesting.SAME_VIEW ? () -> {} : snapshots.suspend();
+        boolean wasBlind = writes.isBlind();
         Runnable resumeLocking = locking.suspend();
         Runnable resumeReads = reads.suspend();
         Runnable resumeRuns = locks.suspendRuns();
@@ -244,6 +253,7 @@ final class PercolatorTransaction
             resumeRuns.run();
             resumeReads.run();
             resumeLocking.run();
+            writes.setBlind(wasBlind);
             resumeView.run();
             isPlanValid = ownPlan;
             statementMark = mark;
@@ -503,6 +513,26 @@ final class PercolatorTransaction
     @Override
     public UpsertLocks upsertLocks(boolean updates) {
         return new UpsertLocking(parts, locking, updates);
+    }
+
+    @Override
+    public void beginBlindInserts() {
+        writes.setBlind(parts.options().isolation() == Isolation.READ_COMMITTED);
+    }
+
+    @Override
+    public void runCheck(Runnable check) {
+        try {
+            check.run();
+        } catch (QuorateException error) {
+            if (!writes.isBlind() || error.code() != ErrorCode.NEWER_ROW) {
+                throw error;
+            }
+            this.<@Nullable Void>atLatest(() -> {
+                check.run();
+                return null;
+            });
+        }
     }
 
     // Writing.

@@ -13,6 +13,8 @@ import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.commit.CommitPlan;
+import io.quorate.txn.internal.BlindInserts;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A write is taken to be computed from the version of the key in its statement's view, or from its absence there. No
 /// caller has a say in that. Without a lock the view's timestamp is the floor, which the commit checks. Under a lock the
-/// version is checked here.
+/// version is checked here. Only the new keys of [BlindInserts] have no floor.
 final class TransactionWrites {
     private static final int CHECKED_KEYS_MAX = 256;
 
@@ -37,6 +39,9 @@ final class TransactionWrites {
 
     /// The latest timestamp given to [#overwrite].
     private Timestamp readElsewhere = Timestamp.ZERO;
+
+    /// Whether the running statement makes [BlindInserts].
+    private boolean isBlind;
 
     TransactionWrites(
             Services services,
@@ -53,6 +58,14 @@ final class TransactionWrites {
         this.buffer = buffer;
         this.locks = locks;
         this.locking = locking;
+    }
+
+    boolean isBlind() {
+        return isBlind;
+    }
+
+    void setBlind(boolean blind) {
+        isBlind = blind;
     }
 
     void put(ByteSlice key, ByteSlice value) {
@@ -75,6 +88,11 @@ final class TransactionWrites {
     }
 
     void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
+        if (isBlind && value != null && !buffer.has(key)) {
+            lifetime.checkWritable();
+            buffer.put(key, value, null, CommitPlan.NO_FLOOR);
+            return;
+        }
         HeldLock row = locks.held(rowKey);
         if (options.isolation() != Isolation.READ_COMMITTED
                 || snapshots.timestampIfChosen() != null
@@ -147,12 +165,13 @@ final class TransactionWrites {
             throw duplicate.of(key, value);
         }
         noteReplaced(key, before);
-        boolean isLocked = locks.holds(key, RowLock.NO_KEY_UPDATE);
-        buffer.put(
-                key,
-                value,
-                atCommit,
-                before != null && isLocked ? before.floor() : floorOver(before));
+        Timestamp floor;
+        if (before == null) {
+            floor = isBlind ? CommitPlan.NO_FLOOR : snapshots.timestamp();
+        } else {
+            floor = locks.holds(key, RowLock.NO_KEY_UPDATE) ? before.floor() : floorOver(before);
+        }
+        buffer.put(key, value, atCommit, floor);
         if (locking.isPessimistic()) {
             locking.defer(key, RowLock.NO_KEY_UPDATE);
         }

@@ -40,6 +40,9 @@ public record CommitPlan(
         CommitLimit limit,
         long lockTimeoutMillis,
         TransactionAge age) {
+    /// The conflict floor of a mutation that may follow any version. Regions get a timestamp of the oracle in its place.
+    public static final Timestamp NO_FLOOR = Timestamp.MAX;
+
     /// The primary of an async commit lists the other keys.
     private static final int ASYNC_KEYS_MAX = 256;
 

@@ -22,6 +22,7 @@ import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.LockWait;
 import io.quorate.txn.lock.Resolution;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Prewrites the mutations of one region: resolves or waits for the locks in the way, and tries again.
@@ -44,6 +45,9 @@ final class Prewriter {
     /// Set once a region refused: the others need not try any longer.
     private volatile boolean givenUp;
 
+    /// Sent in place of [CommitPlan#NO_FLOOR], and raised past each version in the way. The commit lies after it.
+    private final AtomicReference<Timestamp> blindFloor;
+
     Prewriter(
             RegionCalls calls,
             LockResolver resolver,
@@ -57,6 +61,7 @@ final class Prewriter {
         this.detector = detector;
         this.holders = holders;
         this.plan = plan;
+        blindFloor = new AtomicReference<>(plan.forUpdate());
     }
 
     boolean isGivenUp() {
@@ -107,6 +112,7 @@ final class Prewriter {
                         : plan.forUpdate();
         Timestamp maxCommit = plan.limit().latest();
         long waitMillis = waiting.takeMillis();
+        List<Mutation> withFloors = mutations.stream().map(this::withFloor).toList();
         SendResult sent =
                 calls.send(
                         mutations.getFirst().key(),
@@ -114,7 +120,7 @@ final class Prewriter {
                         header ->
                                 new RegionRequest.Prewrite(
                                         header,
-                                        mutations,
+                                        withFloors,
                                         plan.primary(),
                                         plan.start(),
                                         forUpdate,
@@ -134,6 +140,23 @@ final class Prewriter {
         };
     }
 
+    private Mutation withFloor(Mutation mutation) {
+        return isBlind(mutation)
+                ? new Mutation(
+                        mutation.kind(),
+                        mutation.key(),
+                        mutation.value(),
+                        mutation.mustNotExist(),
+                        mutation.pessimistic(),
+                        Check.present(blindFloor.get(), "it is always set"),
+                        mutation.mode())
+                : mutation;
+    }
+
+    private static boolean isBlind(Mutation mutation) {
+        return mutation.conflictFloor().equals(CommitPlan.NO_FLOOR);
+    }
+
     private @Nullable PrewriteResult judge(
             RegionReply.Prewritten answer, List<Mutation> mutations, Waiting waiting) {
         return switch (answer.error()) {
@@ -150,6 +173,12 @@ final class Prewriter {
                     yield new PrewriteResult.Refused(new AbortReason.Exists(lock.key()));
                 }
                 waiting.meet(lock, mutations.stream().map(Mutation::key).toList());
+                yield null;
+            }
+            case KeyError.WriteConflict(ByteSlice key, _, _)
+                    when mutations.stream()
+                            .anyMatch(each -> each.key().equals(key) && isBlind(each)) -> {
+                blindFloor.accumulateAndGet(oracle.next(), Timestamp::max);
                 yield null;
             }
             case KeyError.WriteConflict(ByteSlice key, _, _) ->

@@ -29,6 +29,7 @@ import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.BlindInserts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -363,11 +364,11 @@ final class ConstraintChecker {
                 onMissing.accept(next);
             }
             if (wanted.size() == LOCK_BATCH_KEYS) {
-                lock(wanted, onMissing);
+                BlindInserts.check(frame.run().latest(), () -> lock(wanted, onMissing));
                 wanted.clear();
             }
         }
-        lock(wanted, onMissing);
+        BlindInserts.check(frame.run().latest(), () -> lock(wanted, onMissing));
     }
 
     /// Null if a value is outside the range of the key's type, or of all partitions.
@@ -412,7 +413,6 @@ final class ConstraintChecker {
     /// Throws 23505 where two rows have the same values. Transactions that write the same ones take turns by
     /// the lock of a key that is none: what the entries begin with.
     private void lookForDuplicates() {
-        Transaction transaction = frame.context().transaction();
         while (!distinct.isEmpty()) {
             Map<ByteSlice, Distinct> wanted = new LinkedHashMap<>();
             while (!distinct.isEmpty() && wanted.size() < LOCK_BATCH_KEYS) {
@@ -421,19 +421,24 @@ final class ConstraintChecker {
                 int[] positions = rows.table().positionsOf(next.index());
                 wanted.putIfAbsent(rows.prefix(next.index(), values(next.row(), positions)), next);
             }
-            Cancellation.check();
-            wanted.forEach((key, each) -> {
-                List<ByteSlice> entries = firstTwo(KeyRange.prefix(key), transaction);
-                if (!entries.isEmpty()) {
-                    // Waits for a transaction that removes one; if that commits, the check runs
-                    // again.
-                    transaction.lock(entries, RowLock.KEY_SHARE, WaitPolicy.WAIT);
-                    throw duplicate(each);
-                }
-            });
-            // Last, because the transaction awaited above may check the same values.
-            transaction.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
+            BlindInserts.check(frame.run().latest(), () -> requireDistinct(wanted));
         }
+    }
+
+    private void requireDistinct(Map<ByteSlice, Distinct> wanted) {
+        Transaction transaction = frame.context().transaction();
+        Cancellation.check();
+        wanted.forEach((key, each) -> {
+            List<ByteSlice> entries = firstTwo(KeyRange.prefix(key), transaction);
+            if (!entries.isEmpty()) {
+                // Waits for a transaction that removes one; if that commits, the check runs
+                // again.
+                transaction.lock(entries, RowLock.KEY_SHARE, WaitPolicy.WAIT);
+                throw duplicate(each);
+            }
+        });
+        // Last, because the transaction awaited above may check the same values.
+        transaction.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
     }
 
     /// Empty if the range has fewer.

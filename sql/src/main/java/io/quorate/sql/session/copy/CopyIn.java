@@ -24,6 +24,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.txn.internal.BlindInserts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -109,12 +110,19 @@ final class CopyIn implements CopyInSink {
         format = session.format();
         insert = new RepeatedInsert(plan, session.transactions().deferred());
         values = new Object[columns.size()];
-        context = statement.execution(values);
+        context = begin(statement, values);
         load = session.transactions().allowsLoadInto(table) ? newLoad() : null;
         decoder =
                 options.binary()
                         ? new BinaryCopyDecoder(columns.size(), this::binaryRow)
                         : new CopyDecoder(options, table.name(), target.names(), this::textRow);
+    }
+
+    private static ExecutionContext begin(StatementContext statement, @Nullable Object[] values) {
+        if (statement.transaction() instanceof BlindInserts inserts) {
+            inserts.beginBlindInserts();
+        }
+        return statement.execution(values);
     }
 
     private TableLoad newLoad() {
@@ -248,7 +256,7 @@ final class CopyIn implements CopyInSink {
             insert.endBatch(context);
             Admitted again = readmission.get();
             statement = again.statement();
-            context = statement.execution(values);
+            context = begin(statement, values);
             insert.continueWith(again.plan());
         }
     }
