@@ -50,6 +50,7 @@ public enum ClusterFeature {
     TRANSFORMED_COLUMNS(4, "a record of a USING clause"),
     COMMIT_LEVELS(4, "a synchronous_commit other than on"),
     LOCK_HOLDER_INQUIRY(4, "a question to the holder of a row lock"),
+    KEY_CHECKS_ON_BLOCKED_TABLES(4, "a check of a foreign key during an index build"),
     ;
 
     private final int since;

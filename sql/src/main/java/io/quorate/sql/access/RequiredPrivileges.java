@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequiredPrivileges {
     /// For plans that the system makes for itself.
     public static final RequiredPrivileges NONE =
-            new RequiredPrivileges(List.of(), List.of(), AppliedPolicies.NONE);
+            new RequiredPrivileges(List.of(), List.of(), List.of(), AppliedPolicies.NONE);
 
     /// Stands for the role that runs the statement, where else the oid of a view stands for that view's owner.
     public static final long INVOKER = 0;
@@ -47,10 +47,14 @@ public final class RequiredPrivileges {
 
     private final List<String> namespaces;
     private final List<Need> needs;
+    private final List<Named> named;
     private final AppliedPolicies policies;
 
     /// The last check that passed. Its answer holds as long as the catalog does.
     private volatile @Nullable Passed passed;
+
+    /// A table or view that the statement names, itself or through a view, a policy or an inlined function.
+    public record Named(long oid, boolean isView) {}
 
     private record Passed(WeakReference<Schema> schema, long role) {}
 
@@ -69,10 +73,25 @@ public final class RequiredPrivileges {
     }
 
     private RequiredPrivileges(
-            List<String> namespaces, List<Need> needs, AppliedPolicies policies) {
+            List<String> namespaces,
+            List<Need> needs,
+            List<Named> named,
+            AppliedPolicies policies) {
+        this.named = named;
         this.namespaces = namespaces;
         this.needs = needs;
         this.policies = policies;
+    }
+
+    /// In the order in which they were bound.
+    public List<Named> named() {
+        return named;
+    }
+
+    /// Whether the statement needs a right to change or lock the rows of a relation.
+    public boolean needsWriteAccessTo(long relation) {
+        return needs.stream()
+                .anyMatch(need -> need.object().oid() == relation && need.right() != Right.SELECT);
     }
 
     public AppliedPolicies policies() {
@@ -149,6 +168,7 @@ public final class RequiredPrivileges {
     public static final class Builder {
         private final Set<String> namespaces = new LinkedHashSet<>();
         private final Map<Long, Securable> relations = new HashMap<>();
+        private final Set<Named> named = new LinkedHashSet<>();
         private final Map<Long, Base> bases = new HashMap<>();
         private final Map<Key, BitSet> needs = new LinkedHashMap<>();
         private final AppliedPolicies.Builder policies = new AppliedPolicies.Builder();
@@ -173,6 +193,7 @@ public final class RequiredPrivileges {
                 return;
             }
             relations.put(relation.oid(), object);
+            named.add(new Named(relation.oid(), relation instanceof ViewDescriptor));
             if (isLookedUp) {
                 namespaces.add(relation.schema());
             }
@@ -239,7 +260,8 @@ public final class RequiredPrivileges {
                                             relations.get(key.relation()), "it was announced"),
                                     key.right(),
                                     columns.stream().toArray())));
-            return new RequiredPrivileges(List.copyOf(namespaces), all, policies.build());
+            return new RequiredPrivileges(
+                    List.copyOf(namespaces), all, List.copyOf(named), policies.build());
         }
     }
 }

@@ -75,6 +75,53 @@ public final class SchemaReads {
         return true;
     }
 
+    /// Whether the work would find the same definitions in this schema. Unlike [#holdIn], this ignores statistics, write
+    /// blocks, listings of all objects, and the versions of tables that store rows, which the caller has to compare.
+    public boolean definitionsHoldIn(Schema schema) {
+        if (heldIn == schema.identity()) {
+            return true;
+        }
+        for (Read read : reads) {
+            Lookup lookup = read.lookup();
+            if ((lookup == Scope.HEADER || !(lookup instanceof Scope))
+                    && !Objects.equals(
+                            definition(lookup, read.found()),
+                            definition(lookup, schema.answer(lookup)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static @Nullable Object definition(Lookup lookup, @Nullable Object found) {
+        if (found instanceof TableDescriptor table) {
+            return table.isPartitioned()
+                    ? List.of(table.oid(), (long) table.version())
+                    : table.oid();
+        }
+        if (!(found instanceof List<?> all && lookup instanceof InIndex(SchemaIndex.Entry key))) {
+            return found;
+        }
+        // The users of a table are looked up for their foreign keys and owned sequences only.
+        return all.stream()
+                .filter(each ->
+                        key.kind() != SchemaIndex.Kind.MENTION
+                                || each instanceof TableDescriptor
+                                || each instanceof SequenceDescriptor)
+                .map(each -> definition(lookup, each))
+                .toList();
+    }
+
+    /// Whether some lookup found a routine.
+    public boolean foundRoutine() {
+        return reads.stream()
+                .anyMatch(read ->
+                        read.found() instanceof RoutineDescriptor
+                                || (read.found() instanceof List<?> all
+                                        && all.stream()
+                                                .anyMatch(RoutineDescriptor.class::isInstance)));
+    }
+
     /// Whether they hold also for a session without the temporary objects of this schema, in which they hold.
     public boolean holdWithoutTemporary(Schema schema) {
         Schema shared = schema.catalog().schema(schema.databaseOid());

@@ -76,6 +76,16 @@ public record TableDescriptor(
         return compatibleSince <= writerVersion && writerVersion <= version;
     }
 
+    /// Whether the check of a foreign key that was planned with another version reads and locks the right keys of this one. A
+    /// partition may have left its table in between.
+    public boolean acceptsChecksOf(TableDescriptor planned) {
+        return version == planned.version
+                || (!planned.inheritance.isPartition()
+                        && planned.partitioning == null
+                        && columns.containsAll(planned.columns)
+                        && validIndexes().containsAll(planned.validIndexes()));
+    }
+
     /// Whether rows are ordered by a hidden row id for want of a primary key.
     public boolean hasHiddenRowId() {
         return primary.columnIds().isEmpty();

@@ -485,7 +485,7 @@ final class Drops {
         for (TableDescriptor table : tables.values()) {
             Hierarchy.parents(table, schema).stream()
                     .filter(parent -> !tables.containsKey(parent.oid()))
-                    .forEach(changes::changeChildrenOf);
+                    .forEach(changes::changeChildrenExclusively);
         }
         changes.takeOverToDiscard(tables.values());
         changes.takeOver(referring);

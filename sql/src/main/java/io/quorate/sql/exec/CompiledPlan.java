@@ -30,6 +30,7 @@ public final class CompiledPlan {
     private final Forwardability forwardability;
     private final GatewayRuns gatewayRuns;
     private final PlanTriggers triggers;
+    private final PlanLocks locks;
     private final @Nullable PrunedPlans pruned;
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
@@ -50,6 +51,7 @@ public final class CompiledPlan {
         this.pruned = physical.pruning() == null ? null : new PrunedPlans(physical.pruning());
         this.forwardability = new Forwardability(physical);
         this.triggers = PlanTriggers.of(physical);
+        this.locks = PlanLocks.of(physical, privileges);
         if (triggers.exist() && physical.kind() != PhysicalPlan.Kind.INSERT) {
             contention.lockFirstRuns();
         }
@@ -96,6 +98,10 @@ public final class CompiledPlan {
     /// Whether a function that it calls may write.
     public boolean callsVolatileRoutine() {
         return evaluators.callsVolatileRoutine();
+    }
+
+    public PlanLocks locks() {
+        return locks;
     }
 
     public PlanTriggers triggers() {

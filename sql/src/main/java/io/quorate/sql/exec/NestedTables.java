@@ -2,6 +2,7 @@ package io.quorate.sql.exec;
 
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,11 @@ public record NestedTables(
     public static final NestedTables NONE =
             new NestedTables(false, false, false, List.of(), List.of(), List.of());
 
-    public record Lock(long table, TableLockMode mode) {}
+    public record Lock(long table, TableLockMode mode) {
+        public LockTag tag() {
+            return LockTag.relation(table);
+        }
+    }
 
     /// Without those that have been dropped, as the next.
     public List<TableDescriptor> changedIn(Schema schema) {

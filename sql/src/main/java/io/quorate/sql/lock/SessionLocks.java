@@ -156,6 +156,11 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         return holds.containsKey(new Key(tag, mode));
     }
 
+    /// Whether some session may hold or await a lock on the relation that conflicts with a weak mode. Asks no other node.
+    public boolean isContended(LockTag tag, TableLockMode mode) {
+        return cluster.client(tag.space()).isContended(tag, mode);
+    }
+
     /// Whether it holds no table lock that conflicts with those of ordinary statements.
     public boolean holdsOnlyWeakTableLocks() {
         for (Key key : holds.keySet()) {

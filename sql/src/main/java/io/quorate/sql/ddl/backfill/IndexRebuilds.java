@@ -28,7 +28,7 @@ public final class IndexRebuilds {
         if (indexed.isEmpty()) {
             return;
         }
-        session.changes().blockWrites(indexed);
+        session.changes().blockWritesAndRowLocks(indexed);
         for (TableDescriptor table : indexed) {
             rebuildSecondary(current(table, session), _ -> true, session);
         }

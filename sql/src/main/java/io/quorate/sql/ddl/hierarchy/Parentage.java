@@ -65,7 +65,7 @@ public final class Parentage {
             if (parents.stream().anyMatch(each -> each.oid() == parent.oid())) {
                 throw ParentRules.inheritedTwice(parent);
             }
-            changes.changeChildrenOf(parent);
+            changes.changeChildrenExclusively(parent);
             parents.add(current(parent));
         }
         return parents;
@@ -200,7 +200,7 @@ public final class Parentage {
 
     public void detach(TableDescriptor parent, AlterAction.DetachPartition detach) {
         TableDescriptor table = partitionToDetach(parent, detach);
-        changes.changeChildrenOf(parent);
+        changes.changeChildrenExclusively(parent);
         takeOverUnreferenced(table);
         release(current(table), parent);
     }

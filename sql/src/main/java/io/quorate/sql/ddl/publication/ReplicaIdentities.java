@@ -36,7 +36,7 @@ public final class ReplicaIdentities {
         if (changes.temporary().has(table)) {
             session.notice("01000", "REPLICA IDENTITY has no effect on a temporary table");
         } else if (!identity.equals(changes.known().replication().identityOf(table.oid()))) {
-            changes.blockWrites(Hierarchy.withPartitions(table, changes.known()));
+            changes.blockWritesAndRowLocks(Hierarchy.withPartitions(table, changes.known()));
             changes.put(changes.known().replication().with(identity));
         }
     }

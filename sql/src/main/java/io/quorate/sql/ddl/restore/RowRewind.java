@@ -92,7 +92,7 @@ final class RowRewind {
             blocked.addAll(
                     Hierarchy.withPartitions(current(reference.key().referencedTable()), live));
         }
-        changes.blockWrites(blocked);
+        changes.blockWritesAndRowLocks(blocked);
         changes.takeOverToDiscard(tables.values());
 
         Set<Long> done = new HashSet<>();

@@ -13,6 +13,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Uncommitted changes on top of a committed catalog, which can be exchanged for a newer one.
 public final class CatalogOverlay {
@@ -20,6 +21,11 @@ public final class CatalogOverlay {
     private final CatalogEdits edits = new CatalogEdits();
     private Catalog base;
     private Catalog working;
+
+    /// The last result of [#over].
+    private @Nullable Applied applied;
+
+    private record Applied(Catalog working, Catalog other, Catalog result) {}
 
     CatalogOverlay(CatalogStore store, Catalog base) {
         this.store = store;
@@ -34,6 +40,19 @@ public final class CatalogOverlay {
     /// The base with the changes, under the base's version.
     public Catalog working() {
         return working;
+    }
+
+    /// Another version of the catalog with the changes. The base stays.
+    Catalog over(Catalog other) {
+        if (other.version() == base.version()) {
+            return working;
+        }
+        Applied last = applied;
+        if (last == null || last.working() != working || last.other() != other) {
+            last = new Applied(working, other, store.apply(edits, other));
+            applied = last;
+        }
+        return last.result();
     }
 
     boolean isEmpty() {

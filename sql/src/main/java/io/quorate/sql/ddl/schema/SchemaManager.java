@@ -146,7 +146,7 @@ public final class SchemaManager {
     }
 
     /// As [TransactionManager#readAt].
-    Transaction readAt(Timestamp snapshot) {
+    public Transaction readAt(Timestamp snapshot) {
         return transactions.readAt(snapshot);
     }
 

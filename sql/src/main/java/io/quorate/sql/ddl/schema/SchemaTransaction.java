@@ -49,11 +49,13 @@ import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -78,6 +80,7 @@ public final class SchemaTransaction {
     private final boolean keepsSnapshot;
     private final TemporaryObjects temporary;
     private final Supplier<@Nullable SchemaPin> writes;
+    private final BooleanSupplier isInBlock;
     private final Reservation memory;
     private final CatalogOverlay overlay;
     private final StorageChanges storageChanges = new StorageChanges();
@@ -115,6 +118,7 @@ public final class SchemaTransaction {
     }
 
     /// @param writes gives the pin of the rows that the transaction wrote, if any
+    /// @param isInBlock whether further statements may follow the running one
     /// @param memory for the changed descriptors; released when the transaction ends
     public SchemaTransaction(
             SchemaManager manager,
@@ -123,7 +127,9 @@ public final class SchemaTransaction {
             Isolation isolation,
             TemporaryObjects temporary,
             Supplier<@Nullable SchemaPin> writes,
+            BooleanSupplier isInBlock,
             Reservation memory) {
+        this.isInBlock = isInBlock;
         this.manager = manager;
         this.publisher = publisher;
         this.locks = publisher.locks();
@@ -146,6 +152,16 @@ public final class SchemaTransaction {
             follow(manager.catalog());
         }
         return overlay.working();
+    }
+
+    /// Another version of the catalog, with the changes so far.
+    public Catalog over(Catalog committed) {
+        return overlay.over(committed);
+    }
+
+    /// Whether a DDL statement runs, so that [#known] stays at its version.
+    public boolean isInStatement() {
+        return isInStatement;
     }
 
     /// Whether statements have to be bound against [#known].
@@ -237,6 +253,15 @@ public final class SchemaTransaction {
         if (footprint.exclusive().isEmpty()) {
             return;
         }
+        long database = temporary.database();
+        lockViews(
+                after
+                        .objects(database)
+                        .views()
+                        .changesSince(before.objects(database).views())
+                        .stream()
+                        .map(Change::key)
+                        .toList());
         for (Change<Long, TableDescriptor> change : after.tablesChangedSince(before)) {
             TableDescriptor old = overlay.base().table(change.key());
             TableDescriptor now = change.after();
@@ -259,6 +284,15 @@ public final class SchemaTransaction {
         lockObjects(footprint.shared(), TableLockMode.SHARE);
         restartIfOvertaken(footprint, manager.reload());
         footprints.add(footprint);
+    }
+
+    /// Waits for the transactions that write or lock rows through these views, and keeps out new ones.
+    private void lockViews(List<Long> views) {
+        lock(
+                views.stream()
+                        .filter(overlay.base().objects(temporary.database()).views()::containsKey)
+                        .toList(),
+                TableLockMode.ALTER);
     }
 
     private long databaseOf(TableDescriptor table) {
@@ -285,7 +319,8 @@ public final class SchemaTransaction {
         }
     }
 
-    private QuorateException restart() {
+    /// The error that makes the running DDL statement begin again on the newest catalog.
+    public QuorateException restart() {
         mustRestart = true;
         return SchemaPin.schemaChanged();
     }
@@ -341,9 +376,36 @@ public final class SchemaTransaction {
         takeOver(tables, TableLockMode.ALTER, true);
     }
 
-    /// As [#takeOver], for changes that leave columns and rows alone: ACCESS SHARE locks do not conflict.
+    /// As [#takeOver], for changes that leave columns, rows and existing indexes alone. Locking clauses and the checks of
+    /// foreign keys go on.
     public void blockWrites(Collection<TableDescriptor> tables) {
+        takeOver(
+                tables,
+                ClusterFeature.KEY_CHECKS_ON_BLOCKED_TABLES.isActive(manager.env())
+                        ? TableLockMode.SHARE_ROW_EXCLUSIVE
+                        : TableLockMode.EXCLUSIVE,
+                true);
+    }
+
+    /// As [#takeOver], but ACCESS SHARE locks do not conflict.
+    public void blockWritesAndRowLocks(Collection<TableDescriptor> tables) {
         takeOver(tables, TableLockMode.EXCLUSIVE, true);
+    }
+
+    /// As [#changeChildrenOf], where PostgreSQL locks the parent exclusively. In a transaction block, new writers of a
+    /// partitioned table wait from now on: they may need the new partition, or lock one that a later statement needs.
+    public void changeChildrenExclusively(TableDescriptor parent) {
+        changeChildrenOf(parent);
+        if (parent.isPartitioned()
+                && takenOver.contains(parent.oid())
+                && isInBlock.getAsBoolean()) {
+            locks.lock(partitionsOf(parent.oid()), TableLockMode.EXCLUSIVE, Scope.TRANSACTION);
+        }
+    }
+
+    /// The lock of [#changeChildrenExclusively].
+    public static LockTag partitionsOf(long table) {
+        return LockTag.object("partitions of table " + table);
     }
 
     /// Before a table gains or loses a child. A partitioned table has no writers of its own, so nobody is waited for but
@@ -430,8 +492,9 @@ public final class SchemaTransaction {
         }
     }
 
+    /// In the caller's order, which is that of their locks: a parent comes before its partitions, as it does for writers.
     private Set<Long> committed(Collection<TableDescriptor> tables) {
-        Set<Long> oids = new TreeSet<>();
+        Set<Long> oids = new LinkedHashSet<>();
         for (TableDescriptor table : tables) {
             if (overlay.base().table(table.oid()) != null) {
                 oids.add(table.oid());

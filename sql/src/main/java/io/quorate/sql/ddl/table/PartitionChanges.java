@@ -200,7 +200,7 @@ public final class PartitionChanges {
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(part.table()));
         // Nobody may go on deleting what the new table will refer to without looking there.
-        changes.blockWrites(
+        changes.blockWritesAndRowLocks(
                 part.table().foreignKeys().stream().map(key -> referenced(key, changes)).toList());
         PartitionHandover handover =
                 new PartitionHandover(part.table(), part.oid(), indexes, session);

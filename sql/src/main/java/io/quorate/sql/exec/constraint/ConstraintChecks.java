@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -153,6 +154,8 @@ public final class ConstraintChecks {
 
     private long queuedBytes;
 
+    private Consumer<Pending> lockTables = _ -> {};
+
     /// Null if the statement defers nothing, and no statement writes inside it.
     private final @Nullable DeferredChecks deferred;
 
@@ -172,7 +175,13 @@ public final class ConstraintChecks {
                 };
     }
 
+    /// @param locker takes the table locks of each check before it is queued
+    public void lockTablesWith(Consumer<Pending> locker) {
+        lockTables = locker;
+    }
+
     private void queue(Pending check) {
+        lockTables.accept(check);
         queuedBytes += bytesOf(check);
         StatementMemory.need(queuedBytes);
         add(check);

@@ -248,7 +248,7 @@ final class TreeWriter implements TableWriter {
                     .withHint("Do not change the time zone or date style inside the statement.");
         }
         if (members.onDemand().contains(member.number())) {
-            frame.context().memberLocks().lock(members, member.number());
+            frame.context().onDemandLocks().lock(members, member.number());
         }
         return table;
     }

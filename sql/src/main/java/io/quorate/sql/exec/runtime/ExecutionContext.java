@@ -36,7 +36,7 @@ public record ExecutionContext(
         @Nullable DeferredChecks deferred,
         @Nullable Meter meter,
         @Nullable Stages stages,
-        MemberLocks memberLocks,
+        OnDemandLocks onDemandLocks,
         @Nullable CapturedChanges captured,
         int clusterVersion) {
     /// Logs a statement's changes of a table; null if no publication has it.
@@ -62,7 +62,7 @@ public record ExecutionContext(
                 null,
                 null,
                 null,
-                MemberLocks.NONE,
+                OnDemandLocks.NONE,
                 null,
                 VersionRange.SUPPORTED.oldest());
     }
@@ -86,7 +86,7 @@ public record ExecutionContext(
                 deferred,
                 null,
                 null,
-                MemberLocks.NONE,
+                OnDemandLocks.NONE,
                 null,
                 VersionRange.SUPPORTED.oldest());
     }
@@ -102,7 +102,7 @@ public record ExecutionContext(
                 null,
                 meter,
                 stages,
-                memberLocks,
+                onDemandLocks,
                 captured,
                 clusterVersion);
     }
@@ -118,7 +118,7 @@ public record ExecutionContext(
                 deferred,
                 meter,
                 stages,
-                memberLocks,
+                onDemandLocks,
                 captured,
                 clusterVersion);
     }

@@ -47,6 +47,7 @@ public final class Run {
         this.evaluators = evaluators;
         this.operators = operators;
         this.checks = checks;
+        checks.lockTablesWith(context.onDemandLocks()::lock);
         this.several = several;
     }
 

@@ -164,6 +164,11 @@ public final class LockClient {
         return claims.grants();
     }
 
+    /// Whether a weak lock would have to be asked of the host.
+    public boolean isContended(LockTag tag, TableLockMode mode) {
+        return claims.isContended(tag, mode);
+    }
+
     public List<LockListing.Lock> list() {
         return claims.list();
     }

@@ -153,6 +153,10 @@ final class NodeClaims {
         return grants.get();
     }
 
+    boolean isContended(LockTag tag, TableLockMode mode) {
+        return get(() -> !hasMarks || isMarked(tag, mode));
+    }
+
     boolean hasLease() {
         return get(() -> lease != null);
     }

@@ -426,39 +426,14 @@ final class Body implements BodyRunner {
                     if (transactions.isDelegate() && !compiled.forwardability().isSuited()) {
                         throw GatewayOnly.error();
                     }
-                    admit(plan, compiled.physical(), schema);
-                    session.nestedTables().add(compiled.physical());
+                    if (compiled.physical().writes()) {
+                        requireWrites(() -> BodyRules.commandOf(plan, compiled.physical()));
+                    }
+                    session.nestedTables().add(compiled);
                     return compiled;
                 },
                 values,
                 null);
-    }
-
-    private void admit(BodyPlan statement, PhysicalPlan plan, Schema schema) {
-        if (plan.writes()) {
-            requireWrites(() -> BodyRules.commandOf(statement, plan));
-        }
-        if (kind != Kind.READING) {
-            return;
-        }
-        // The snapshot is the caller's, and may lack the rows of a newer index or table.
-        Schema atSnapshot = schemaAtSnapshot();
-        for (TableDescriptor planned : plan.access().scanned()) {
-            TableDescriptor now = schema.table(planned.oid());
-            TableDescriptor then = atSnapshot.table(planned.oid());
-            if (now != null
-                    && (then == null || then.version() != now.version())
-                    && !transactions.hasChanged(now)
-                    && !transactions.temporary().has(now)) {
-                throw SchemaPin.schemaChanged();
-            }
-        }
-    }
-
-    private Schema schemaAtSnapshot() {
-        return parent != null && parent.kind == Kind.READING
-                ? parent.schemaAtSnapshot()
-                : caller.schema();
     }
 
     private void requireWrites(Supplier<String> command) {

@@ -3,8 +3,8 @@ package io.quorate.sql.session.forward;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.plan.PhysicalPlan;
-import io.quorate.sql.session.locking.PlanLocks;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
@@ -67,7 +67,8 @@ final class Batch {
             transactions.forLeaves(schema);
             isAdmitted =
                     bytes <= BYTES_MAX
-                            && PlanLocks.tryTake(plan, transactions.locks())
+                            && !statement.plan().locks().hasOnDemandMembers()
+                            && tryLock(statement.plan().locks().all())
                             && transactions
                                     .guard()
                                     .admitForwarded(
@@ -87,13 +88,25 @@ final class Batch {
 
     private boolean admit(NestedTables nested) {
         return !nested.ranStatements()
-                || (PlanLocks.tryTake(nested, transactions.locks())
+                || (!nested.locksOnDemand()
+                        && tryLock(nested.locks())
                         && transactions
                                 .guard()
                                 .admitForwarded(
                                         schema,
                                         nested.scannedIn(schema),
                                         nested.changedIn(schema)));
+    }
+
+    private boolean tryLock(List<NestedTables.Lock> wanted) {
+        for (NestedTables.Lock lock : wanted) {
+            if (!transactions
+                    .locks()
+                    .tryLock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Drops the later statements with their table locks and pins. They take them again in their turn.

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.locking;
 
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.plan.PhysicalPlan;
@@ -31,7 +32,8 @@ public final class NestedTableLog {
 
     /// A routine runs this plan.
     @SuppressWarnings("ReferenceEquality") // A loop repeats one plan.
-    public void add(PhysicalPlan plan) {
+    public void add(CompiledPlan compiled) {
+        PhysicalPlan plan = compiled.physical();
         if (!isStarted || plan == last) {
             return;
         }
@@ -39,7 +41,8 @@ public final class NestedTableLog {
         writes |= plan.writes();
         plan.changedTables().forEach(table -> changed.add(table.oid()));
         plan.access().scanned().forEach(table -> scanned.add(table.oid()));
-        locksOnDemand |= !PlanLocks.list(plan, (table, mode) -> locks.add(new Lock(table, mode)));
+        locks.addAll(compiled.locks().all());
+        locksOnDemand |= compiled.locks().hasOnDemandMembers();
     }
 
     public NestedTables end() {

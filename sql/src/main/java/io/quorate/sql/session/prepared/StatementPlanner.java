@@ -124,7 +124,7 @@ public final class StatementPlanner {
                                 planning(
                                         handle.statement(),
                                         () ->
-                                                new CompiledPlan(
+                                                generic.variant(
                                                         planner()
                                                                 .plan(
                                                                         boundOf(handle, schema),

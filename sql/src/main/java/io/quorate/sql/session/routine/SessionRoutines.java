@@ -221,6 +221,7 @@ public final class SessionRoutines {
     /// @param schema has the descriptor, and so the owner that goes with its body
     private @Nullable Object asDeclared(
             RoutineDescriptor routine, Schema schema, Supplier<@Nullable Object> call) {
+        session.transactions().guard().noteCall(routine);
         List<RoutineDescriptor.Setting> settings = routine.attributes().settings();
         return routine.attributes().isSecurityDefiner()
                 ? session.roles()

@@ -3,16 +3,25 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.exec.NestedTables.Lock;
+import io.quorate.sql.exec.PlanLocks;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.transaction.SchemaGuard;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Brings a statement to the point where it may run: planned, with its table locks, in a transaction, and with a plan that
 /// is valid at its snapshot. Each step may show that the schema has changed; then all begins again.
 final class Admission {
+    /// How often a statement gives its locks up before it keeps them while it waits, so that it cannot starve.
+    private static final int RELEASES_MAX = 8;
+
     private final TransactionState transactions;
+    private final SessionLocks locks;
     private final SchemaGuard guard;
 
     /// Gives a statement its transaction.
@@ -24,11 +33,13 @@ final class Admission {
         void refused();
     }
 
-    record Admitted(Schema schema, CompiledPlan plan, Transaction transaction) {}
+    record Admitted(
+            Schema schema, CompiledPlan plan, Transaction transaction, boolean canRestart) {}
 
     Admission(TransactionState transactions) {
         this.transactions = transactions;
         guard = transactions.guard();
+        locks = transactions.locks();
     }
 
     /// The session's transaction.
@@ -49,16 +60,20 @@ final class Admission {
 
     /// @param isFirstRun whether the statement may have been bound before it began, against a schema that is outdated
     Admitted admit(RowStatement statement, TransactionSource source, boolean isFirstRun) {
+        int mark = locks.mark();
         for (boolean isFirstTry = isFirstRun; ; isFirstTry = false) {
             Schema schema = lockTables(statement);
             CompiledPlan plan = statement.planFor(schema);
             Transaction transaction = source.open(schema, plan);
-            if (guard.admit(schema, plan.physical(), transaction, isFirstTry)) {
+            if (guard.admit(schema, plan, transaction, isFirstTry)) {
                 if (transaction instanceof InternalTransaction checked) {
-                    checked.setPlanCheck(
-                            () -> guard.admit(schema, plan.physical(), transaction, false));
+                    checked.setPlanCheck(() -> guard.admit(schema, plan, transaction, false));
                 }
-                return new Admitted(schema, plan, transaction);
+                return new Admitted(schema, plan, transaction, statement.canRestart());
+            }
+            if (transactions.schema() == schema && guard.mustAdvance(schema, plan)) {
+                locks.rollbackTo(mark);
+                guard.advance(transaction);
             }
             source.refused();
             Cancellation.check();
@@ -66,14 +81,77 @@ final class Admission {
     }
 
     /// Returns the schema of the plan whose locks are held. If a table was being changed, it is the one after the change.
+    ///
+    /// The relations that the statement names are awaited in PostgreSQL's order. For any other, the statement first gives up
+    /// the locks that it has taken: a change of partitions locks them in an order of its own, and not their parent.
     Schema lockTables(RowStatement statement) {
+        int mark = locks.mark();
+        int releases = 0;
+        Lock first = null;
         while (true) {
             Schema schema = transactions.schema();
-            PhysicalPlan physical = statement.planFor(schema).physical();
-            if (transactions.lockTables(physical) && guard.awaitWritable(physical)) {
+            CompiledPlan plan = statement.planFor(schema);
+            if (transactions.readsPast()) {
+                return schema;
+            }
+            List<Lock> named = plan.locks().named();
+            if (first != null && !named.contains(first)) {
+                // Another relation has taken the name.
+                locks.rollbackTo(mark);
+            }
+            first = named.isEmpty() ? null : named.getFirst();
+
+            long waits = locks.waits();
+            Lock refused = take(plan.locks(), statement.canRestart(), releases == 0);
+            if (refused != null) {
+                if (++releases <= RELEASES_MAX) {
+                    locks.rollbackTo(mark);
+                }
+                guard.lock(refused);
+            } else {
+                awaitReferenced(plan);
+            }
+            boolean hasChanged = guard.catchUpAfter(waits) && transactions.schema() != schema;
+            if (refused == null && !hasChanged && guard.awaitWritable(plan.physical())) {
                 return schema;
             }
             Cancellation.check();
         }
+    }
+
+    /// A plain INSERT checks its foreign keys for every row. By waiting for their tables now it avoids a second run, which
+    /// would skip sequence values.
+    private void awaitReferenced(CompiledPlan plan) {
+        if (plan.physical().root() instanceof PlanNode.Insert insert && insert.conflict() == null) {
+            for (Lock lock : plan.locks().ofForeignKeys()) {
+                if (locks.isContended(lock.tag(), lock.mode())) {
+                    guard.lock(lock);
+                }
+            }
+        }
+    }
+
+    /// Returns the first lock that it cannot take without waiting out of turn; null if it holds all.
+    private @Nullable Lock take(PlanLocks wanted, boolean locksKeysOnDemand, boolean isInTurn) {
+        Lock refused = null;
+        if (isInTurn) {
+            wanted.named().forEach(guard::lock);
+            wanted.routers().forEach(guard::awaitPartitionChange);
+        } else {
+            refused = tryLock(wanted.named());
+        }
+        if (refused == null) {
+            refused = tryLock(wanted.implied());
+        }
+        return refused != null || locksKeysOnDemand ? refused : tryLock(wanted.ofForeignKeys());
+    }
+
+    private @Nullable Lock tryLock(List<Lock> wanted) {
+        for (Lock lock : wanted) {
+            if (!locks.tryLock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION)) {
+                return lock;
+            }
+        }
+        return null;
     }
 }

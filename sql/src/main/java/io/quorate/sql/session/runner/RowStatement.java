@@ -14,6 +14,7 @@ public final class RowStatement {
     private final @Nullable Object[] parameters;
     private final @Nullable Meter meter;
     private int rowsMax;
+    private boolean canRestart = true;
     private @Nullable CompiledPlan plan;
     private @Nullable Schema plannedFor;
 
@@ -35,6 +36,16 @@ public final class RowStatement {
     /// Promises that no more than so many rows will be fetched, so that a query locks no others. 0 for all.
     public void stopAfter(int rows) {
         rowsMax = rows;
+    }
+
+    /// False if its parent executes it, as COPY does. It then locks the tables of all its foreign keys beforehand, because a
+    /// lock that is taken later may find the plan outdated.
+    boolean canRestart() {
+        return canRestart;
+    }
+
+    void forbidRestart() {
+        canRestart = false;
     }
 
     int rowsMax() {

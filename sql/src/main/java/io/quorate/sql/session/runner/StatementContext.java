@@ -7,7 +7,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
-import io.quorate.sql.exec.runtime.MemberLocks;
+import io.quorate.sql.exec.runtime.OnDemandLocks;
 import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.function.CallContext;
@@ -35,8 +35,8 @@ public final class StatementContext implements AutoCloseable {
     /// Null unless it was admitted with one.
     private @Nullable CompiledPlan plan;
 
-    /// Null until a plan that writes is run.
-    private @Nullable RoutedLocks routedLocks;
+    /// Null unless its plan writes.
+    private @Nullable RunLocks runLocks;
 
     private boolean hidesNestedWrites;
     private boolean firesTriggers = true;
@@ -104,22 +104,18 @@ public final class StatementContext implements AutoCloseable {
                 deferred,
                 meter,
                 stages,
-                memberLocks(),
+                onDemandLocks(),
                 functions.session().transactions().captured(),
                 functions.env().clusterVersion());
     }
 
-    private MemberLocks memberLocks() {
-        if (routedLocks == null && plan != null && plan.physical().writes()) {
-            routedLocks =
-                    new RoutedLocks(functions.session().transactions(), schema, plan.physical());
-        }
-        return routedLocks == null ? MemberLocks.NONE : routedLocks;
+    private OnDemandLocks onDemandLocks() {
+        return runLocks == null ? OnDemandLocks.NONE : runLocks;
     }
 
     /// Whether its plan has failed on a partition that changed after its admission, before it wrote a row there.
     public boolean isOutdated() {
-        return routedLocks != null && routedLocks.isOutdated();
+        return runLocks != null && runLocks.isOutdated();
     }
 
     /// What its functions see of the session.
@@ -132,8 +128,12 @@ public final class StatementContext implements AutoCloseable {
         return new StatementContext(functions, workspaces, this, current, running);
     }
 
-    StatementContext running(CompiledPlan admitted) {
+    StatementContext running(CompiledPlan admitted, boolean canRestart) {
         plan = admitted;
+        if (admitted.physical().writes()) {
+            runLocks =
+                    new RunLocks(functions.session().transactions(), schema, admitted, canRestart);
+        }
         return this;
     }
 
@@ -154,13 +154,24 @@ public final class StatementContext implements AutoCloseable {
     /// Puts the statement aside while a function runs others. The result resumes it.
     public Runnable suspend(boolean sharesView) {
         hidesNestedWrites = plan != null && parent == null;
-        return ((NestingTransaction) transaction())
-                .suspendStatement(
-                        sharesView
-                                ? NestingTransaction.Nesting.SAME_VIEW
-                                : hidesNestedWrites
-                                        ? NestingTransaction.Nesting.OWN_VIEWS_HIDDEN
-                                        : NestingTransaction.Nesting.OWN_VIEWS);
+        Runnable resume =
+                ((NestingTransaction) transaction())
+                        .suspendStatement(
+                                sharesView
+                                        ? NestingTransaction.Nesting.SAME_VIEW
+                                        : hidesNestedWrites
+                                                ? NestingTransaction.Nesting.OWN_VIEWS_HIDDEN
+                                                : NestingTransaction.Nesting.OWN_VIEWS);
+        Runnable leave =
+                functions
+                        .session()
+                        .transactions()
+                        .guard()
+                        .enterRoutine(sharesView ? schema.catalog() : null);
+        return () -> {
+            leave.run();
+            resume.run();
+        };
     }
 
     @Override

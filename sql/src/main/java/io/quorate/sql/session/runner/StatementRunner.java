@@ -155,14 +155,14 @@ public final class StatementRunner {
         Transaction transaction = transactions.forStatement(schema);
         changedTables = List.of();
         StatementResult.Query query =
-                start(statement, new Admitted(schema, plan, transaction), null);
+                start(statement, new Admitted(schema, plan, transaction, true), null);
         boolean isRead = false;
         try {
             ByteSlice key = query.execution().onlyKey();
             isRead =
                     key != null
                             && transaction.prefetchNewest(key)
-                            && transactions.guard().isStillCurrent(admitted);
+                            && transactions.guard().isStillCurrent(admitted, plan);
             return isRead ? query : null;
         } finally {
             if (!isRead) {
@@ -209,7 +209,9 @@ public final class StatementRunner {
 
                             @Override
                             public boolean retryAfter(QuorateException error) {
-                                return changes.mustRestart();
+                                return changes.mustRestart()
+                                        || (error.code() == ErrorCode.NEWER_ROW
+                                                && !changes.keepsSnapshot());
                             }
                         });
         transactions.deferred().removeDropped(changes::known);
@@ -303,6 +305,7 @@ public final class StatementRunner {
     /// @param loadsAlone whether it is an INSERT that is the whole transaction
     public StatementContext admitChild(
             StatementContext parent, RowStatement statement, boolean loadsAlone) {
+        statement.forbidRestart();
         transactions.clock().beginStatement();
         Admission.TransactionSource ownTransaction =
                 new Admission.TransactionSource() {
@@ -366,7 +369,7 @@ public final class StatementRunner {
             Schema schema = transactions.schema();
             List<TableDescriptor> read = tables.apply(schema);
             StatementContext context = child(parent, schema);
-            if (transactions.guard().admit(schema, read, List.of(), context.transaction())) {
+            if (transactions.guard().admit(schema, read, context.transaction())) {
                 return context;
             }
             Cancellation.check();
@@ -377,17 +380,27 @@ public final class StatementRunner {
     public Execution startInSchemaChange(
             StatementContext parent, Schema schema, CompiledPlan plan) {
         PhysicalPlan physical = plan.physical();
+        RowStatement statement = RowStatement.of(_ -> plan);
+        if (physical.kind() == PhysicalPlan.Kind.SELECT && physical.writes()) {
+            return new FinishedQuery(
+                    retrying(
+                            UndoLog.Scope.ROW_RETRY,
+                            new ChangeAttempts(this, transactions, statement, false)));
+        }
         SchemaTransaction changes = transactions.changes();
-        changes.blockWrites(physical.changedTables());
+        changes.blockWritesAndRowLocks(physical.changedTables());
         if (!physical.writes()) {
             // A table that changed during a wait fails the admission below.
-            transactions.lockTables(physical);
+            admission.lockTables(statement);
         }
         StatementContext context = child(parent, schema);
         if (physical.kind() != PhysicalPlan.Kind.SELECT) {
             context.suppressTriggers();
         }
         changes.admitReads(physical.access().scanned());
+        if (!plan.locks().views().isEmpty() && !transactions.guard().isCurrent(schema, plan)) {
+            throw changes.restart();
+        }
         transactions.guard().noteReads(schema, physical.access().scanned());
         return plan.start(context.execution(NO_PARAMETERS));
     }
@@ -434,6 +447,7 @@ public final class StatementRunner {
     private void beginLocks() {
         if (!transactions.isInRoutine()) {
             transactions.locks().beginStatement();
+            transactions.guard().beginClientStatement();
         }
     }
 
@@ -467,7 +481,7 @@ public final class StatementRunner {
     StatementContext contextOf(Admitted admitted, @Nullable StatementContext parent) {
         return new StatementContext(
                         functions, workspaces, parent, admitted.schema(), admitted.transaction())
-                .running(admitted.plan());
+                .running(admitted.plan(), admitted.canRestart());
     }
 
     /// @param commitsItself whether no later statement could make up for a deferred constraint

@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
@@ -13,6 +14,8 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
@@ -40,10 +43,16 @@ public final class SchemaGuard {
     private final Supplier<@Nullable SchemaTransaction> changes;
     private @Nullable SchemaPin pin;
 
-    /// The schema of a REPEATABLE READ transaction; provisional until it is confirmed.
-    private @Nullable Catalog fixed;
+    /// Null unless the transaction keeps its snapshot.
+    private @Nullable SnapshotSchema fixed;
 
-    private boolean isConfirmed;
+    /// While a STABLE function runs statements, the catalog of its caller, whose snapshot they read.
+    private @Nullable Catalog ofCaller;
+
+    /// The last catalog that was read for such a snapshot.
+    private @Nullable Loaded loaded;
+
+    private record Loaded(Timestamp snapshot, Catalog catalog) {}
 
     /// Whether the commit validates what the transaction reads.
     private boolean pinsReads;
@@ -62,14 +71,49 @@ public final class SchemaGuard {
         this.schemas = schemas;
     }
 
-    /// The committed schema to bind statements against.
-    Catalog catalog() {
-        return fixed != null ? fixed : schemas.catalog();
+    /// The schema to bind statements against.
+    Schema schema() {
+        SchemaTransaction own = changes.get();
+        if (own == null || !own.isOpen()) {
+            return temporary.over(catalog());
+        }
+        return fixed == null && ofCaller != null ? temporary.over(own.over(ofCaller)) : own.known();
+    }
+
+    private Catalog catalog() {
+        return fixed != null ? fixed.catalog() : ofCaller != null ? ofCaller : schemas.catalog();
+    }
+
+    /// A routine begins to run statements. The result ends that.
+    ///
+    /// @param callers the catalog of the calling statement if they share its snapshot; null if they take their own
+    public Runnable enterRoutine(@Nullable Catalog callers) {
+        Catalog outer = ofCaller;
+        ofCaller = callers == null || outer == null ? callers : outer;
+        return () -> ofCaller = outer;
+    }
+
+    /// Before each call of a function or procedure.
+    public void noteCall(RoutineDescriptor routine) {
+        if (fixed != null) {
+            fixed.noteCall(routine);
+        }
+    }
+
+    public void beginClientStatement() {
+        if (fixed != null) {
+            fixed.forgetCalls();
+        }
     }
 
     /// A transaction that keeps its snapshot begins with this schema.
     void fix(Catalog schema) {
-        fixed = schema;
+        fixed = new SnapshotSchema(schemas, locks, temporary.database(), schema, false);
+    }
+
+    /// Whether such a transaction binds against a catalog that is newer than its snapshot.
+    boolean hasAdvanced() {
+        return fixed != null && fixed.hasAdvanced();
     }
 
     boolean isFixed() {
@@ -96,15 +140,13 @@ public final class SchemaGuard {
 
     /// As [#fix], with a schema that is known to be the snapshot's.
     void fixConfirmed(Catalog schema) {
-        fixed = schema;
-        isConfirmed = true;
+        fixed = new SnapshotSchema(schemas, locks, temporary.database(), schema, true);
     }
 
     /// Guards a reader of the past instead of the session's transaction. The result ends that.
     Runnable suspend(Catalog past) {
         SchemaPin ownPin = pin;
-        Catalog ownFixed = fixed;
-        boolean wasConfirmed = isConfirmed;
+        SnapshotSchema ownFixed = fixed;
         boolean pinnedReads = pinsReads;
         pin = null;
         pinsReads = false;
@@ -112,7 +154,6 @@ public final class SchemaGuard {
         return () -> {
             pin = ownPin;
             fixed = ownFixed;
-            isConfirmed = wasConfirmed;
             pinsReads = pinnedReads;
         };
     }
@@ -122,10 +163,45 @@ public final class SchemaGuard {
         return pin;
     }
 
+    /// Waits for a table lock.
+    public void lock(NestedTables.Lock lock) {
+        if (lock.mode() != TableLockMode.READ) {
+            awaitPartitionChange(lock.table());
+        }
+        locks.lock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION);
+    }
+
+    /// Waits for an open [change of a table's partitions][SchemaTransaction#changeChildrenExclusively], unless the transaction
+    /// has written to the table or locked its rows before.
+    public void awaitPartitionChange(long oid) {
+        Catalog now = schemas.catalog();
+        TableDescriptor table = now.hasBlockedTables() ? now.table(oid) : null;
+        if (table != null
+                && table.isPartitioned()
+                && table.writesBlocked()
+                && !hasChanged(table)
+                && !holds(table, TableLockMode.ROW_EXCLUSIVE)
+                && !holds(table, TableLockMode.ROW_SHARE)) {
+            locks.awaitHolders(SchemaTransaction.partitionsOf(oid), TableLockMode.SHARE);
+        }
+    }
+
+    /// Whether the session may have waited for a lock. If so, this reads the catalog: the holder may have committed a change
+    /// without announcing it.
+    ///
+    /// @param waits an earlier value of [SessionLocks#waits]
+    public boolean catchUpAfter(long waits) {
+        if (locks.waits() == waits) {
+            return false;
+        }
+        schemas.reload();
+        return true;
+    }
+
     /// True if the plan may write its tables now. The caller holds its table locks, so a block that is
     /// still there belongs to a change that has ended, and is lifted.
     public boolean awaitWritable(PhysicalPlan plan) {
-        return awaitWritable(lockedBy(plan));
+        return awaitWritable(writtenAmong(plan.changedTables()));
     }
 
     private boolean awaitWritable(List<TableDescriptor> locked) {
@@ -144,11 +220,89 @@ public final class SchemaGuard {
     /// @param isFirstTry whether to refuse any outdated schema. A node that was cut off learns only now of revoked privileges
     ///     or replaced views. A second try is bound after the statement began, so a stream of changes cannot starve it
     public boolean admit(
-            Schema bound, PhysicalPlan plan, Transaction transaction, boolean isFirstTry) {
-        List<TableDescriptor> changed = lockedBy(plan);
-        changed.forEach(temporary::wrote);
-        return admit(bound, plan.access().scanned(), changed, transaction)
-                && !(isFirstTry && isOutdated(bound));
+            Schema bound, CompiledPlan plan, Transaction transaction, boolean isFirstTry) {
+        PhysicalPlan physical = plan.physical();
+        List<TableDescriptor> read = shared(bound, physical.access().scanned());
+        List<TableDescriptor> reached = physical.changedTables();
+        List<TableDescriptor> written = noteWritten(bound, reached);
+        List<TableDescriptor> checked = checkedAmong(bound, reached);
+        if (isValidAtSnapshot(bound, read, written, plan.locks().views(), transaction)
+                && (fixed == null
+                        ? hasDefinitionsOfSnapshot(bound, plan)
+                        : !mustAdvance(bound, plan))
+                && !(isFirstTry && isOutdated(bound))
+                && pinAll(bound, written, checked)) {
+            noteReads(bound, read);
+            return true;
+        }
+        SchemaTransaction own = changes.get();
+        if (own != null && own.isInStatement() && (ofCaller == null || fixed != null)) {
+            // No new plan would be bound against another version.
+            throw own.restart();
+        }
+        return false;
+    }
+
+    /// As above, for work that reads tables without a plan.
+    public boolean admit(Schema bound, List<TableDescriptor> scanned, Transaction transaction) {
+        boolean isValid =
+                isValidAtSnapshot(bound, shared(bound, scanned), List.of(), List.of(), transaction);
+        if (isValid) {
+            noteReads(bound, scanned);
+        }
+        return isValid;
+    }
+
+    /// Whether all that the plan was bound against has the same definition in the newest catalog.
+    public boolean isCurrent(Schema bound, CompiledPlan plan) {
+        return holdsIn(schemas.catalog(), bound, plan);
+    }
+
+    private boolean hasDefinitionsOfSnapshot(Schema bound, CompiledPlan plan) {
+        // The bodies of trigger functions are looked up in `bound` as they fire.
+        Catalog now = catalog();
+        return holdsIn(now, bound, plan)
+                && (now.version() == bound.version()
+                        || !plan.triggers().exist()
+                        || changesSchema()
+                        || now.objects(temporary.database())
+                                .routines()
+                                .changesSince(
+                                        bound.catalog().objects(temporary.database()).routines())
+                                .isEmpty());
+    }
+
+    private boolean holdsIn(Catalog committed, Schema bound, CompiledPlan plan) {
+        if (committed.version() == bound.version()) {
+            return true;
+        }
+        SchemaTransaction own = changes.get();
+        return plan.reads()
+                .definitionsHoldIn(
+                        temporary.over(
+                                own != null && own.isOpen() ? own.over(committed) : committed));
+    }
+
+    /// Whether a transaction that keeps its snapshot would write by outdated definitions.
+    public boolean mustAdvance(Schema bound, CompiledPlan plan) {
+        SnapshotSchema kept = fixed;
+        if (kept == null || !plan.physical().writes()) {
+            return false;
+        }
+        Catalog newest = schemas.catalog();
+        if (newest.version() == bound.version()) {
+            return false;
+        }
+        kept.requireCallsCurrent(newest);
+        return !holdsIn(newest, bound, plan)
+                || ((plan.triggers().exist() || plan.reads().foundRoutine())
+                        && kept.mayOutdateRoutines(newest));
+    }
+
+    /// Binds its later statements against the newest catalog. The caller has released the locks of the outdated plan.
+    public void advance(Transaction transaction) {
+        Check.present(fixed, "the transaction keeps its snapshot")
+                .advance(schemas.catalog(), transaction.readTimestamp());
     }
 
     /// Pins the tables of a statement that is about to be forwarded; its delegate checks the plan at the snapshot. False if
@@ -161,29 +315,24 @@ public final class SchemaGuard {
         if (pin != null) {
             pin.requireValidIn(bound.catalog(), _ -> false);
         }
-        List<TableDescriptor> written = shared(bound, lockedAmong(changed));
         noteReads(bound, scanned);
-        noteReads(bound, written);
-        return pinAll(written);
+        return pinAll(bound, shared(bound, writtenAmong(changed)), checkedAmong(bound, changed));
     }
 
-    /// Pins a partition that a running statement has just locked, with the tables that its foreign keys reach. False if the
-    /// statement needs a new plan for them.
-    public boolean admitRouted(Schema bound, List<TableDescriptor> reached) {
-        List<TableDescriptor> locked = lockedAmong(reached);
-        while (!awaitWritable(locked)) {
+    /// Pins tables that a running statement has just locked. False if the statement needs a new plan for them.
+    public boolean admitOnDemand(Schema bound, List<TableDescriptor> reached) {
+        while (!awaitWritable(writtenAmong(reached))) {
             Cancellation.check();
         }
-        locked.forEach(temporary::wrote);
-        List<TableDescriptor> written = shared(bound, locked);
-        // An index build has not waited for this writer, so an older version will not do. A
-        // transaction that keeps its
-        // snapshot has no other.
-        if (fixed == null && !areIn(schemas.catalog(), written)) {
-            return false;
+        locks.fence();
+        List<TableDescriptor> written = noteWritten(bound, reached);
+        if (fixed != null && !fixed.covers(written, false)) {
+            throw SchemaPin.schemaChanged();
         }
-        noteReads(bound, written);
-        return pinAll(written);
+        // An index build has not waited for this writer, so an older version will not do.
+        // A transaction that keeps its snapshot has no other.
+        return (fixed != null || areIn(schemas.catalog(), written))
+                && pinAll(bound, written, checkedAmong(bound, reached));
     }
 
     /// The versions of the tables that are pinned for writing.
@@ -220,110 +369,155 @@ public final class SchemaGuard {
         return now;
     }
 
-    public boolean isStillCurrent(Catalog admitted) {
-        return schemas.leases().isLeasedNow(admitted);
+    public boolean isStillCurrent(Catalog admitted, CompiledPlan plan) {
+        return !areBeingChanged(plan.locks().views()) && schemas.leases().isLeasedNow(admitted);
     }
 
-    /// The tables that a statement writes or checks foreign keys in. Its plan also names those that only
-    /// another kind of statement could reach, and it has no lock on these.
-    private List<TableDescriptor> lockedBy(PhysicalPlan plan) {
-        return lockedAmong(plan.changedTables());
-    }
-
-    private List<TableDescriptor> lockedAmong(List<TableDescriptor> reached) {
-        if (reached.size() <= 1) {
-            return reached;
+    /// A view has no write block. Its lock shows that a change may have committed which this node has yet to learn of.
+    private boolean areBeingChanged(List<Long> views) {
+        for (long view : views) {
+            if (locks.isContended(LockTag.relation(view), TableLockMode.ACCESS_SHARE)) {
+                return true;
+            }
         }
-
-        return reached.stream()
-                .filter(table ->
-                        locks.holds(LockTag.relation(table.oid()), TableLockMode.ROW_EXCLUSIVE)
-                                || locks.holds(
-                                        LockTag.relation(table.oid()), TableLockMode.ROW_SHARE))
-                .toList();
+        return false;
     }
 
-    public boolean admit(
+    /// A plan names all tables that its foreign keys and rows could reach. The locks tell which ones it uses so far.
+    private List<TableDescriptor> writtenAmong(List<TableDescriptor> reached) {
+        List<TableDescriptor> written = new ArrayList<>(reached);
+        written.removeIf(table -> !holds(table, TableLockMode.ROW_EXCLUSIVE));
+        return written;
+    }
+
+    /// Returns the shared ones.
+    private List<TableDescriptor> noteWritten(Schema bound, List<TableDescriptor> reached) {
+        List<TableDescriptor> written = writtenAmong(reached);
+        written.forEach(temporary::wrote);
+        return shared(bound, written);
+    }
+
+    /// The shared tables in which it only checks foreign keys.
+    private List<TableDescriptor> checkedAmong(Schema bound, List<TableDescriptor> reached) {
+        List<TableDescriptor> checked = new ArrayList<>(reached);
+        checked.removeIf(table ->
+                !holds(table, TableLockMode.ROW_SHARE)
+                        || holds(table, TableLockMode.ROW_EXCLUSIVE));
+        return shared(bound, checked);
+    }
+
+    private boolean holds(TableDescriptor table, TableLockMode mode) {
+        return locks.holds(LockTag.relation(table.oid()), mode);
+    }
+
+    private boolean isValidAtSnapshot(
             Schema bound,
-            List<TableDescriptor> scanned,
-            List<TableDescriptor> changed,
+            List<TableDescriptor> read,
+            List<TableDescriptor> written,
+            List<Long> views,
             Transaction transaction) {
         SchemaTransaction own = changes.get();
         if (own != null && own.isOpen()) {
             own.requireValid();
         }
-        List<TableDescriptor> read = shared(bound, scanned);
-        List<TableDescriptor> written = shared(bound, changed);
-        if (fixed == null && read.isEmpty() && written.isEmpty()) {
+        SnapshotSchema kept = fixed;
+        if (kept != null) {
+            kept.confirm(transaction);
+            if (!changesSchema() && bound.version() != kept.catalog().version()) {
+                return false;
+            }
+            if (!kept.covers(read, true) || !kept.covers(written, false)) {
+                throw SchemaPin.schemaChanged();
+            }
             return true;
         }
-        Catalog valid =
-                fixed != null
-                        ? confirm(fixed, transaction)
-                        : atSnapshot(read, written, transaction);
-        if (pin != null) {
+        if (read.isEmpty() && written.isEmpty()) {
+            return true;
+        }
+        Catalog valid = atSnapshot(read, written, views, transaction);
+        if (ofCaller != null) {
+            ofCaller = valid;
+        } else if (pin != null) {
             pin.requireValidIn(valid, _ -> false);
         }
-        if (areIn(valid, read) && areIn(valid, written)) {
-            noteReads(bound, read);
-            noteReads(bound, written);
-            return written.isEmpty() || pinAll(written);
-        }
-        if (fixed != null && changesSchema()) {
-            // It binds against the newest catalog, which will not come closer to its snapshot.
-            throw SchemaPin.schemaChanged();
-        }
-        return false;
+        return areIn(valid, read) && areIn(valid, written);
     }
 
-    private Catalog confirm(Catalog provisional, Transaction transaction) {
-        if (isConfirmed) {
-            return provisional;
-        }
-        transaction.readTimestamp();
-        Catalog valid =
-                schemas.leases().isLeased(provisional) && !schemas.mayHaveBlockedTables(provisional)
-                        ? provisional
-                        : schemas.catalogAt(transaction, provisional);
-        fixed = valid;
-        isConfirmed = true;
-        return valid;
-    }
-
-    /// A leased schema is at most one version behind, and that version changes only blocked tables, or
+    /// A leased schema is at most one version behind, and that version changes only blocked tables and locked views, or
     /// leaves the readers and writers of the older one valid.
     private Catalog atSnapshot(
-            List<TableDescriptor> read, List<TableDescriptor> written, Transaction transaction) {
+            List<TableDescriptor> read,
+            List<TableDescriptor> written,
+            List<Long> views,
+            Transaction transaction) {
         // A write by primary key may need no timestamp, and its pin is checked at the commit.
         if (written.containsAll(read)) {
             locks.fence();
         } else {
             transaction.readTimestamp();
         }
+        boolean areViewsCertain = !areBeingChanged(views);
         Catalog now = schemas.catalog();
-        boolean isCertain = schemas.leases().isLeased(now);
-        if (isCertain && schemas.mayHaveBlockedTables(now)) {
-            isCertain =
-                    read.stream()
-                            .map(table -> now.table(table.oid()))
-                            .noneMatch(table -> table != null && table.writesBlocked());
+        boolean isCertain =
+                areViewsCertain && schemas.leases().isLeased(now) && !isAnyBlocked(read, now);
+        Catalog callers = ofCaller;
+        if (callers == null) {
+            return isCertain ? now : schemas.catalogAt(transaction, now);
         }
-        return isCertain ? now : schemas.catalogAt(transaction, now);
+        if (isCertain && callers.version() == now.version()) {
+            return now;
+        }
+        Loaded last = loaded;
+        if (last == null || !last.snapshot().equals(transaction.readTimestamp())) {
+            Timestamp snapshot = transaction.readTimestamp();
+            // The caller's catalog saves reads, unless it has uncommitted changes.
+            last =
+                    new Loaded(
+                            snapshot,
+                            schemas.catalogAt(
+                                    schemas.readAt(snapshot),
+                                    changes.get() == null ? callers : now));
+            loaded = last;
+        }
+        return last.catalog();
     }
 
-    private boolean pinAll(List<TableDescriptor> written) {
+    private static boolean isAnyBlocked(List<TableDescriptor> tables, Catalog catalog) {
+        return catalog.hasBlockedTables()
+                && tables.stream()
+                        .map(table -> catalog.table(table.oid()))
+                        .anyMatch(table -> table != null && table.writesBlocked());
+    }
+
+    /// The tables in which foreign keys are only checked get no pin, so that they can be blocked and gain indexes. Their ROW
+    /// SHARE locks keep out every change of their keys, and the transaction commits only while it holds those.
+    private boolean pinAll(
+            Schema bound, List<TableDescriptor> written, List<TableDescriptor> checked) {
+        if (written.isEmpty() && checked.isEmpty()) {
+            return true;
+        }
         Catalog now = schemas.catalog();
+        if (!checked.isEmpty() && (isAnyBlocked(checked, now) || !schemas.leases().isLeased(now))) {
+            now = schemas.reload();
+        }
+        boolean isAccepted = fixed == null || fixed.covers(checked, false);
+        for (TableDescriptor table : checked) {
+            TableDescriptor newest = now.table(table.oid());
+            isAccepted &= newest != null && newest.acceptsChecksOf(table);
+        }
         for (TableDescriptor table : written) {
             TableDescriptor newest = now.table(table.oid());
-            boolean isAccepted = newest != null && newest.acceptsWritesOf(table.version());
-            if (!isAccepted && fixed != null) {
-                throw SchemaPin.schemaChanged();
-            }
-            if (newest == null || !isAccepted || newest.writesBlocked()) {
-                return false;
-            }
+            isAccepted &= newest != null && newest.acceptsWritesOf(table.version());
         }
-        written.forEach(openPin()::add);
+        if (!isAccepted && fixed != null) {
+            throw SchemaPin.schemaChanged();
+        }
+        if (!isAccepted || isAnyBlocked(written, now)) {
+            return false;
+        }
+        written.forEach(table -> openPin().add(table));
+        noteReads(bound, written);
+        noteReads(bound, checked);
         return true;
     }
 
@@ -353,8 +547,7 @@ public final class SchemaGuard {
 
     private static boolean areIn(Catalog schema, List<TableDescriptor> tables) {
         for (TableDescriptor table : tables) {
-            TableDescriptor found = schema.table(table.oid());
-            if (found == null || found.version() != table.version()) {
+            if (!SnapshotSchema.isIn(schema, table)) {
                 return false;
             }
         }
@@ -391,7 +584,7 @@ public final class SchemaGuard {
         }
         pin = null;
         fixed = null;
-        isConfirmed = false;
+        loaded = null;
         pinsReads = false;
     }
 }

@@ -23,7 +23,6 @@ import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.PhysicalPlan;
-import io.quorate.sql.session.locking.PlanLocks;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.setting.StatementSettings.ReadConsistency;
 import io.quorate.tso.api.Timestamp;
@@ -321,13 +320,14 @@ public final class TransactionState {
         if (substitute != null) {
             return temporary.over(substitute);
         }
-        SchemaTransaction own = changes;
-        return own != null && own.isOpen() ? own.known() : temporary.over(guard.catalog());
+        return guard.schema();
     }
 
     /// Where privileges are looked up: unlike rows, they are never those of an older snapshot.
     public Schema newestSchema() {
-        return changesSchema() ? schema() : schemas.catalog().schema(temporary.database());
+        return changes != null && changes.isOpen()
+                ? (substitute != null ? schema() : changes.known())
+                : schemas.catalog().schema(temporary.database());
     }
 
     /// Runs work for which [#schema] is another catalog's.
@@ -386,6 +386,7 @@ public final class TransactionState {
                             isolation(),
                             temporary,
                             guard::pin,
+                            this::isInBlock,
                             changeMemory);
             changes = own;
         }
@@ -407,11 +408,6 @@ public final class TransactionState {
                 && savepoints.size() == 0
                 && !isInRoutine()
                 && changes.allowsLoadInto(table);
-    }
-
-    /// Takes the table locks of a statement. False if it has to be planned again, since it may have waited.
-    public boolean lockTables(PhysicalPlan plan) {
-        return snapshot.isPast() || PlanLocks.take(plan, locks);
     }
 
     // Beginning.
@@ -589,6 +585,7 @@ public final class TransactionState {
                 && !settings.forStatements().isReplica()
                 && !isInRoutine()
                 && !changesSchema()
+                && !guard.hasAdvanced()
                 && bound.catalog() == now
                 && !temporary.hasCachingSequence()
                 && schemas.leases().isLeased(now)

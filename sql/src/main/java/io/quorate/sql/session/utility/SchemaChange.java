@@ -21,6 +21,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.StoredQuery;
@@ -68,6 +69,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -293,16 +295,16 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public Execution run(StoredQuery query) {
-        return start(services.binder().bindWithPrivileges(query, bindContext()));
+        return start(context -> services.binder().bindWithPrivileges(query, context));
     }
 
     @Override
     public Execution run(Query query) {
-        return start(
+        return start(context ->
                 services.binder()
                         .bindWithPrivileges(
                                 query,
-                                bindContext(),
+                                context,
                                 () -> planner.parametersOf(DeclaredParameters.NONE),
                                 OpenLiterals.none()));
     }
@@ -317,9 +319,23 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         return Check.present(pastQuery, "the statement has AS OF SYSTEM TIME").get();
     }
 
-    private Execution start(Binder.Bound bound) {
+    private Execution start(Function<BindContext, Binder.Bound> binding) {
+        SchemaReads.Recorded<Binder.Bound> recorded =
+                SchemaReads.record(
+                        changes().known(),
+                        seen ->
+                                binding.apply(
+                                        new BindContext(
+                                                seen,
+                                                searchPath(),
+                                                session.format(),
+                                                principal())));
+        Binder.Bound bound = recorded.result();
         CompiledPlan plan =
-                new CompiledPlan(services.planner().plan(bound.statement()), bound.privileges());
+                new CompiledPlan(
+                        services.planner().plan(bound.statement()),
+                        bound.privileges(),
+                        recorded.reads());
         return start(planner.authorize(plan), session.schema());
     }
 

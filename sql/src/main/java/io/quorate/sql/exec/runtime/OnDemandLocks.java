@@ -1,0 +1,24 @@
+package io.quorate.sql.exec.runtime;
+
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.plan.PlanNode;
+
+/// Takes the table locks that only a statement's rows can choose. Both methods throw NEWER_ROW if the plan no longer fits
+/// the tables.
+public interface OnDemandLocks {
+    /// For a run whose tables were all locked before it began.
+    OnDemandLocks NONE =
+            new OnDemandLocks() {
+                @Override
+                public void lock(PlanNode.Members members, int number) {}
+
+                @Override
+                public void lock(ConstraintChecks.Pending check) {}
+            };
+
+    /// Before a row is written to an on-demand member.
+    void lock(PlanNode.Members members, int number);
+
+    /// Before a check or action is queued. That of a foreign key locks the key's other table.
+    void lock(ConstraintChecks.Pending check);
+}

@@ -1,0 +1,118 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.NestedTables.Lock;
+import io.quorate.sql.exec.PlanLocks;
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.runtime.OnDemandLocks;
+import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.TableKeys;
+import io.quorate.sql.session.transaction.SchemaGuard;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Admits tables during a run, as [Admission] does before it: a partition with its first row, and the other table of a
+/// foreign key with its first check or action.
+final class RunLocks implements OnDemandLocks {
+    private final TransactionState transactions;
+    private final Schema schema;
+    private final CompiledPlan plan;
+    private final boolean canRestart;
+    private final Set<TableKeys> admittedMembers = new HashSet<>();
+
+    /// A partitioned table stands for all its partitions.
+    private final Set<Lock> admittedForKeys = new HashSet<>();
+
+    private boolean isOutdated;
+
+    /// @param canRestart see [RowStatement#canRestart]
+    RunLocks(TransactionState transactions, Schema schema, CompiledPlan plan, boolean canRestart) {
+        this.transactions = transactions;
+        this.schema = schema;
+        this.plan = plan;
+        this.canRestart = canRestart;
+    }
+
+    @Override
+    public void lock(PlanNode.Members members, int number) {
+        TableKeys member =
+                Check.present(members.tables().get(number), "the plan has the member").keys();
+        if (!admittedMembers.contains(member)) {
+            admit(
+                    member.table(),
+                    PlanLocks.ofMember(plan.physical(), members, number, !canRestart),
+                    member.reached());
+            admittedMembers.add(member);
+        }
+    }
+
+    @Override
+    public void lock(ConstraintChecks.Pending check) {
+        switch (check) {
+            case ConstraintChecks.Referring row ->
+                    lockForKey(
+                            row.reference().referenced().table(),
+                            row.reference()::tables,
+                            TableLockMode.ROW_SHARE);
+            case ConstraintChecks.Gone row -> {
+                TableKeys referring = row.dependent().table().keys();
+                lockForKey(referring.table(), referring::tables, PlanLocks.modeOf(row.action()));
+            }
+            case ConstraintChecks.Distinct _ -> {}
+        }
+    }
+
+    private void lockForKey(
+            TableDescriptor table, Supplier<List<TableDescriptor>> storing, TableLockMode mode) {
+        Lock first = new Lock(table.oid(), mode);
+        if (!canRestart || admittedForKeys.contains(first)) {
+            return;
+        }
+        List<TableDescriptor> tables = storing.get();
+        List<Lock> wanted = new ArrayList<>(List.of(first));
+        if (table.isPartitioned()) {
+            tables.forEach(each -> wanted.add(new Lock(each.oid(), mode)));
+        }
+        long waits = transactions.locks().waits();
+        admit(table, wanted, tables);
+        Transaction running = transactions.current();
+        if (transactions.locks().waits() != waits && running != null && running.isOptimistic()) {
+            // Its check takes no row lock, and so would miss what the table's holder has committed.
+            throw outdated(table);
+        }
+        admittedForKeys.add(first);
+    }
+
+    private void admit(TableDescriptor table, List<Lock> wanted, List<TableDescriptor> reached) {
+        SchemaGuard guard = transactions.guard();
+        long waits = transactions.locks().waits();
+        wanted.forEach(guard::lock);
+        if ((guard.catchUpAfter(waits) && !guard.isCurrent(schema, plan))
+                || !guard.admitOnDemand(schema, reached)) {
+            throw outdated(table);
+        }
+    }
+
+    private QuorateException outdated(TableDescriptor table) {
+        isOutdated = true;
+        return new QuorateException(
+                ErrorCode.NEWER_ROW,
+                "table \"" + table.name() + "\" has changed while the statement ran");
+    }
+
+    /// Whether a table was found changed. The session holds its lock.
+    boolean isOutdated() {
+        return isOutdated;
+    }
+}
