@@ -97,15 +97,19 @@ enum Difference {
         }
     },
 
-    /// Adding a partition and writing to the others do not wait for each other. PostgreSQL adds it before the schedule.
-    NEW_PARTITION {
+    /// Adding or detaching a partition and writing to the others do not wait for each other. PostgreSQL makes the
+    /// change before the schedule.
+    PARTITION_CHANGE {
         @Override
         History remove(History history, Oracle oracle) {
             History moved = history;
             for (Event event : history.events()) {
                 Step step = event.step();
-                if (step.sql().contains(" PARTITION OF ") && !event.failed()) {
-                    moved = moved.replace(event::equals, Difference::skipped).startingWith(step);
+                if (step.sql().contains(" PARTITION ") && !event.failed()) {
+                    moved = moved.replace(event::equals, Difference::skipped);
+                    if (step.sql().startsWith("CREATE") || history.commits(event)) {
+                        moved = moved.startingWith(step);
+                    }
                 }
             }
             return moved;

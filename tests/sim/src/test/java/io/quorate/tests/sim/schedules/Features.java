@@ -50,7 +50,7 @@ final class Features {
     /// Rows 1 and 2 exist, and keys 3 and 4 are free.
     private static void tables(Grammar g) {
         for (String table : List.of("p", "t")) {
-            if (g.chance(0.3)) {
+            if (g.chance(0.4)) {
                 partitions(g, table);
             } else {
                 g.define("CREATE TABLE " + table + " " + COLUMNS);
@@ -60,8 +60,11 @@ final class Features {
             g.schema
                     .inserts()
                     .add(
-                            "INSERT INTO %s VALUES (1, %s, 1, 100), (2, 2, 2, 200)"
-                                    .formatted(table, g.oneOf("1", "2", "NULL")));
+                            "INSERT INTO %s VALUES (1, %s, 1, 100), (2, %s, 2, 200)"
+                                    .formatted(
+                                            table,
+                                            g.oneOf("1", "2", "NULL"),
+                                            g.oneOf("1", "2", "NULL")));
             g.rule("table", table);
             g.rule("relation", table);
         }
@@ -81,7 +84,7 @@ final class Features {
         g.partitioned.add(table);
         g.define("CREATE TABLE %s %s PARTITION BY LIST (id)".formatted(table, COLUMNS));
         g.define("CREATE TABLE %1$s1 PARTITION OF %1$s FOR VALUES IN (1, 3)".formatted(table));
-        String bound = g.oneOf("DEFAULT", "FOR VALUES IN (2)", "FOR VALUES IN (2)");
+        String bound = g.chance(0.25) ? "DEFAULT" : "FOR VALUES IN (2)";
         g.define("CREATE TABLE %1$s2 PARTITION OF %1$s %2$s".formatted(table, bound));
         g.rule("relation", table + "1");
         g.change(
@@ -115,7 +118,7 @@ final class Features {
         g.rule(
                 "backfill",
                 "INSERT INTO {table} VALUES ({new}, {old}, NULL, {amount})",
-                "INSERT INTO {table} SELECT id + 2, r, NULL, n FROM {table} WHERE id IN (1, 2)",
+                "INSERT INTO {table} SELECT id + 2, id, NULL, n FROM {table} WHERE id IN (1, 2)",
                 "UPDATE {table} SET {set} WHERE id > 0");
         g.rule("strength", "UPDATE", "UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE");
         g.rule(
@@ -180,8 +183,10 @@ final class Features {
     }
 
     private static void copy(Grammar g) {
+        // PostgreSQL routes all rows before it checks keys, so the row that may lack a partition
+        // comes first.
         String copy = "COPY {table} (id, r, u, n) FROM STDIN < ";
-        g.rule("write", copy + "{free},{key},{free},{amount}", copy + "3,{old},3,1 4,{old},4,2");
+        g.rule("write", copy + "{free},{key},{free},{amount}", copy + "4,{old},4,1 3,{old},3,2");
     }
 
     private static void cursors(Grammar g) {
@@ -261,7 +266,15 @@ final class Features {
                 "write",
                 "INSERT INTO t VALUES {row}",
                 "UPDATE t SET r = {key} WHERE id = {key}",
+                "{parent}",
+                "{parent}",
+                "{parent}",
+                "{parent}");
+        g.rule(
+                "parent",
                 "DELETE FROM p WHERE id = {old}",
+                "DELETE FROM p WHERE id = {old} RETURNING n",
+                "UPDATE p SET id = {new} WHERE id = {old}",
                 "DELETE FROM p WHERE {where}");
     }
 

@@ -27,6 +27,10 @@ final class Schedules {
     private final Map<String, String> favorites = new HashMap<>();
     private final List<Step> steps = new ArrayList<>();
     private final List<Grammar.Change> changes;
+
+    /// Whether blocks have one statement each, so that no later one fails or overwrites a wrong result.
+    private final boolean isShort;
+
     private int session;
     private int transaction;
 
@@ -34,6 +38,7 @@ final class Schedules {
         this.grammar = grammar;
         changes = new ArrayList<>(grammar.changes);
         this.random = random;
+        isShort = chance(0.4);
     }
 
     /// The schedules of a seed, among which [Comparison#choose] takes one.
@@ -52,7 +57,7 @@ final class Schedules {
         int count = chance(0.25) ? 3 : 2;
         int first = random.nextInt(Runner.SESSIONS);
         int migrating =
-                !grammar.changes.isEmpty() && chance(0.35)
+                !grammar.changes.isEmpty() && chance(0.4)
                         ? Math.max(0, random.nextInt(-1, count))
                         : -1;
         Settings common = chance(0.6) ? Settings.DEFAULT : anySettings();
@@ -62,7 +67,7 @@ final class Schedules {
             if (chance(0.15)) {
                 settings.set(session, anySettings());
             }
-            transaction(i == 0 || chance(0.6), i == migrating);
+            transaction(i == 0 || chance(0.7), i == migrating);
             if (chance(0.15)) {
                 transaction(false, false);
             }
@@ -94,7 +99,9 @@ final class Schedules {
         if (isMigration) {
             migration();
         }
-        for (int left = random.nextInt(3) + (isMigration ? 0 : 1); left > 0; left--) {
+        for (int left = (isShort ? 0 : random.nextInt(3)) + (isMigration ? 0 : 1);
+                left > 0;
+                left--) {
             if (chance(0.1)) {
                 add(Kind.SAVEPOINT, "SAVEPOINT s", "");
                 statement();
@@ -116,7 +123,7 @@ final class Schedules {
         do {
             change();
         } while (!changes.isEmpty() && chance(0.2));
-        if (chance(0.5)) {
+        if (chance(0.7)) {
             add(Kind.WRITE, "{backfill}", "");
         }
     }
@@ -162,7 +169,7 @@ final class Schedules {
                     steps.stream().filter(step -> step.session() == turn).findFirst().orElse(null);
             boolean ends =
                     next != null && next.kind() == Kind.BOUNDARY && !next.sql().equals("BEGIN");
-            if (next == null || chance(ends ? 0.9 : 0.25)) {
+            if (next == null || chance(ends ? 0.9 : isShort ? 0.05 : 0.25)) {
                 current = (current + 1) % Runner.SESSIONS;
             } else {
                 steps.remove(next);

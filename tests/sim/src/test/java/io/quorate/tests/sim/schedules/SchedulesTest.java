@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Generated schedules of concurrent sessions have an outcome that PostgreSQL can have.
@@ -19,6 +20,8 @@ class SchedulesTest {
     private static final int SEEDS_PER_SCHEMA = 50;
 
     private final boolean keepsGoing = Boolean.getBoolean("quorate.keepGoing");
+    private final Pattern schemas =
+            Pattern.compile(System.getProperty("quorate.schemas", ""), Pattern.DOTALL);
     private final Map<String, Integer> counts = new TreeMap<>();
     private final List<Long> failedSeeds = new ArrayList<>();
     private int withWaits;
@@ -42,13 +45,18 @@ class SchedulesTest {
                 seed = end;
             }
         }
-        System.out.printf("%d schedules, %d with waits: %s%n", count, withWaits, counts);
+        int total = counts.values().stream().mapToInt(Integer::intValue).sum();
+        assertThat(total).as("schedules run").isPositive();
+        System.out.printf("%d schedules, %d with waits: %s%n", total, withWaits, counts);
         assertThat(failedSeeds).as("failed seeds").isEmpty();
     }
 
     private void runOnOneSchema(Runner postgres, long first, long end) {
         long schemaSeed = first / SEEDS_PER_SCHEMA;
         Grammar grammar = Features.draw(schemaSeed);
+        if (!schemas.matcher(grammar.schema.script()).find()) {
+            return;
+        }
         try (Comparison comparison = new Comparison(postgres, grammar.schema, schemaSeed)) {
             for (long seed = first; seed < end; seed++) {
                 Schedule schedule = comparison.choose(Schedules.candidates(grammar, seed));
