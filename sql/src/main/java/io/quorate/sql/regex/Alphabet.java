@@ -1,5 +1,6 @@
 package io.quorate.sql.regex;
 
+import io.quorate.sql.regex.Anchor.Neighbor;
 import io.quorate.common.env.Cancellation;
 import java.util.Arrays;
 import java.util.Collection;
@@ -21,7 +22,11 @@ final class Alphabet {
     private final int[] asciiSymbols = new int[ASCII_END];
     private final int size;
 
-    Alphabet(Collection<CharSet> sets) {
+    /// The characters of words, for anchors.
+private final CharSet word;
+
+Alphabet(Collection<CharSet> sets, CharSet word) {
+this.word = word;
         IntList bounds = new IntList();
         bounds.add(0);
         bounds.add(CharSet.END);
@@ -46,7 +51,13 @@ final class Alphabet {
         return symbols[index >= 0 ? index : -index - 2];
     }
 
-    /// Including [#EDGE].
+    /// @param c negative beyond either end of the text
+Neighbor neighbor(int c) {
+if (c < 0) { return Neighbor.NONE; }
+return c == '\n' ? Neighbor.NEWLINE : word.contains(c) ? Neighbor.WORD : Neighbor.OTHER;
+}
+
+/// Including [#EDGE].
     int size() {
         return size;
     }

@@ -16,18 +16,10 @@ enum Anchor {
         NONE,
         NEWLINE,
         WORD,
-        OTHER;
+        OTHER
+}
 
-        /// @param c negative beyond either end of the text
-        static Neighbor of(int c) {
-            if (c < 0) {
-                return NONE;
-            }
-            return c == '\n' ? NEWLINE : CharSet.WORD.contains(c) ? WORD : OTHER;
-        }
-    }
-
-    boolean holds(Neighbor before, Neighbor after) {
+boolean holds(Neighbor before, Neighbor after) {
         boolean wordBefore = before == Neighbor.WORD;
         boolean wordAfter = after == Neighbor.WORD;
         return switch (this) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.regex;
 
+import org.jspecify.annotations.Nullable;
 import io.quorate.sql.regex.Term.Greed;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,27 +17,28 @@ final class AtomicGroups {
 
     private final UnaryOperator<Term> notAhead;
     private int steps;
+private boolean hasGivenUp;
 
     /// @param notAhead makes the negative lookahead of a term
     AtomicGroups(UnaryOperator<Term> notAhead) {
         this.notAhead = notAhead;
     }
 
-    /// 2201B for a large body, and for one with a back reference, a counted group or a loop that can match nothing.
-    Term rewrite(Term body) {
-        if (body.size > SIZE_MAX || body.hasBackReferences) {
-            throw PatternReader.tooComplex();
-        }
-        return first(body, Term.EMPTY);
-    }
+    /// Null for a large body, and for one with a back reference, a counted group or a loop that can match nothing.
+@Nullable Term rewrite(Term body) {
+Term rewritten = body.size > SIZE_MAX || body.hasBackReferences ? giveUp() : first(body, Term.EMPTY);
+return hasGivenUp ? null : rewritten;
+}
 
-    /// Of the matches of the term that `rest` can follow, only the first.
+private Term giveUp() { hasGivenUp = true; return Term.EMPTY; }
+
+/// Of the matches of the term that `rest` can follow, only the first.
     private Term first(Term term, Term rest) {
         if (++steps > STEPS_MAX) {
-            throw PatternReader.tooComplex();
+            return giveUp();
         }
         return switch (term.shape) {
-            case Term.Chars _, Term.Position _, Term.Lookaround _, Term.BackReference _ -> term;
+            case Term.Chars _, Term.Position _, Term.Lookaround _, Term.Atomic _, Term.BackReference _ -> term;
             case Term.Group group -> Term.group(group.number(), first(group.body(), rest));
             case Term.Sequence(List<Term> parts) -> {
                 List<Term> rewritten = new ArrayList<>();
@@ -66,7 +68,7 @@ final class AtomicGroups {
     private Term loop(Term.Repeat repeat, Greed greed, Term rest) {
         Term body = repeat.body();
         if (mayBeEmpty(body)) {
-            throw PatternReader.tooComplex();
+            return giveUp();
         }
         Term after = concat(Term.repeat(body, 0, Term.UNBOUNDED, greed), rest);
         if (greed != Greed.SHORTEST) {
@@ -82,10 +84,10 @@ final class AtomicGroups {
     }
 
     /// The first round, and a repetition for the others.
-    private static Term unrolled(Term.Repeat repeat, Greed greed) {
+    private Term unrolled(Term.Repeat repeat, Greed greed) {
         Term body = repeat.body();
         if (repeat.max() > 1 && !body.isPlain()) {
-            throw PatternReader.tooComplex();
+            return giveUp();
         }
         int max = repeat.max() == Term.UNBOUNDED ? Term.UNBOUNDED : repeat.max() - 1;
         Term rounds = concat(body, Term.repeat(body, Math.max(0, repeat.min() - 1), max, greed));
@@ -101,7 +103,7 @@ final class AtomicGroups {
     private static boolean mayBeEmpty(Term term) {
         return switch (term.shape) {
             case Term.Chars _ -> false;
-            case Term.Position _, Term.Lookaround _, Term.BackReference _ -> true;
+            case Term.Position _, Term.Lookaround _, Term.Atomic _, Term.BackReference _ -> true;
             case Term.Group group -> mayBeEmpty(group.body());
             case Term.Sequence all -> all.parts().stream().allMatch(AtomicGroups::mayBeEmpty);
             case Term.Choice any -> any.branches().stream().anyMatch(AtomicGroups::mayBeEmpty);

@@ -1,5 +1,6 @@
 package io.quorate.sql.regex;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.regex.Dfa.Mode;
 import io.quorate.sql.regex.Term.Greed;
@@ -33,7 +34,10 @@ final class Captures {
         return divide(automata.root, start, end);
     }
 
-    int start(int group) {
+    /// A matcher that sets these groups as it goes.
+Backtracker backtracker() { return new Backtracker(search, bounds); }
+
+int start(int group) {
         return bounds[2 * group];
     }
 
@@ -50,7 +54,8 @@ final class Captures {
         boolean fits =
                 switch (term.shape) {
                     case Term.Chars _, Term.Position _, Term.Lookaround _ -> true;
-                    case Term.Group group -> {
+                    case Term.Atomic _ -> throw Check.unreachable("the backtracker matches it");
+case Term.Group group -> {
                         bounds[2 * group.number()] = start;
                         bounds[2 * group.number() + 1] = end;
                         yield divide(group.body(), start, end);

@@ -90,6 +90,7 @@ final class Dfa {
 
     final Mode mode;
     private final Program program;
+private final Alphabet alphabet;
     private final CacheBudget budget;
     private final int tableSize;
     private final Map<Kernel, State> states = new ConcurrentHashMap<>();
@@ -97,6 +98,7 @@ final class Dfa {
 
     Dfa(Term term, Mode mode, Alphabet alphabet, CacheBudget budget) {
         this.mode = mode;
+this.alphabet = alphabet;
         this.budget = budget;
         this.tableSize = Math.min(alphabet.size(), TABLE_SIZE_MAX);
         budget.charge(STATE_BYTES + term.size * Program.INSTRUCTION_BYTES);
@@ -160,7 +162,7 @@ final class Dfa {
     }
 
     private Neighbor neighbor(int c) {
-        return program.hasAnchors() ? Neighbor.of(c) : Neighbor.OTHER;
+        return program.hasAnchors() ? alphabet.neighbor(c) : Neighbor.OTHER;
     }
 
     private State intern(Kernel kernel) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.regex;
 
+import java.util.Objects;
 import io.quorate.sql.regex.Dfa.Mode;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,11 @@ public final class Matches {
     private final Search search;
     private final Term root;
     private final int length;
-    private final Scan scan;
+    
+/// Exactly one of the two finds the ends of matches.
+private final @Nullable Scan scan;
+
+private final @Nullable Backtracker backtracker;
 
     /// Where matches start. Trying each position in turn is faster for most patterns, so this is computed only once
     /// that has proved wasteful.
@@ -27,8 +32,9 @@ public final class Matches {
         this.search = search;
         this.root = search.automata.root;
         this.length = search.text.length();
-        this.scan = search.scan(search.automata.ofRoot(Mode.FORWARD), 0, length);
+        this.scan = search.automata.backtracks ? null : search.scan(search.automata.ofRoot(Mode.FORWARD), 0, length);
         this.next = from;
+this.backtracker = search.automata.backtracks ? captures().backtracker() : null;
     }
 
     /// Moves to the next match, which starts no earlier than the previous one ended.
@@ -40,7 +46,7 @@ public final class Matches {
                 start = at;
                 end = found;
                 next = found == at ? following(at) : found;
-                areCapturesSet = root.hasBackReferences;
+                areCapturesSet = root.hasBackReferences || backtracker != null;
                 return true;
             }
         }
@@ -69,7 +75,7 @@ public final class Matches {
 
     /// The first position from there on at which a match may start; beyond the length if there is none.
     private int candidate(int from) {
-        if (starts == null && from < length && scan.isRereading(length)) {
+        if (scan != null && starts == null && from < length && scan.isRereading(length)) {
             starts = search.allStarts(root);
             if (!root.hasBackReferences) {
                 scan.stopAtDeadEnds();
@@ -80,7 +86,8 @@ public final class Matches {
     }
 
     private int endOfMatch(int at) {
-        scan.restart(at);
+        if (scan == null) { return Objects.requireNonNull(backtracker).match(at); }
+scan.restart(at);
         if (!root.hasBackReferences) {
             return root.greed == Term.Greed.SHORTEST ? scan.next() : scan.last();
         }

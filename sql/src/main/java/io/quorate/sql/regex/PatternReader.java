@@ -92,9 +92,9 @@ final class PatternReader {
         }
         CharSet set =
                 switch (peek()) {
-                    case 'd', 'D' -> CharSet.DIGIT;
-                    case 's', 'S' -> CharSet.SPACE;
-                    case 'w', 'W' -> CharSet.WORD;
+                    case 'd', 'D' -> options.classes.named("digit", false);
+                    case 's', 'S' -> options.classes.named("space", false);
+                    case 'w', 'W' -> options.classes.word();
                     case 'h', 'H' -> options.hasJavaEscapes ? CharSet.HORIZONTAL_SPACE : null;
                     default -> null;
                 };
@@ -203,7 +203,7 @@ final class PatternReader {
 
     private @Nullable CharSet namedClass(RegexOptions options) {
         if (skip("[:")) {
-            CharSet set = CharSet.named(inBracketUntil(":]"), options.ignoresCase);
+            CharSet set = options.classes.named(inBracketUntil(":]"), options.ignoresCase);
             if (set == null) {
                 throw invalid("invalid character class");
             }

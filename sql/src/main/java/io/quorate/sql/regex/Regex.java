@@ -7,12 +7,14 @@ import java.lang.ref.WeakReference;
 public final class Regex {
     private final String pattern;
     private final String flags;
-    private final boolean hasJavaEscapes;
+    private final CharClasses classes;
+private final boolean hasJavaEscapes;
 
     /// Weak, because cached plans and `jsonpath` values hold patterns and do not count their automata.
     private volatile WeakReference<Automata> compiled = new WeakReference<>(null);
 
-    private Regex(String pattern, String flags, boolean hasJavaEscapes) {
+    private Regex(String pattern, String flags, CharClasses classes, boolean hasJavaEscapes) {
+this.classes = classes;
         this.hasJavaEscapes = hasJavaEscapes;
         this.pattern = pattern;
         this.flags = flags;
@@ -22,13 +24,16 @@ public final class Regex {
     ///
     /// @param flags the letters of the embedded options; `g` is allowed and left to the caller
     public static Regex compile(String pattern, String flags) {
-        return new Regex(pattern, flags, false).checked();
+        return compile(pattern, flags, CharClasses.DEFAULT); }
+
+public static Regex compile(String pattern, String flags, CharClasses classes) {
+return new Regex(pattern, flags, classes, false).checked();
     }
 
     /// For `like_regex`, which released versions read in Java's dialect: the usual escapes that only Java has stay
     /// valid. Errors wait for [#checked] or the first search.
     public static Regex ofJsonPath(String pattern, String flags) {
-        return new Regex(pattern, flags, true);
+        return new Regex(pattern, flags, CharClasses.DEFAULT, true);
     }
 
     /// Itself, or the errors of [#compile].
@@ -45,7 +50,7 @@ public final class Regex {
     public boolean isIn(String text) {
         Automata automata = automata();
         Search search = new Search(automata, text);
-        if (automata.root.hasBackReferences) {
+        if (automata.root.hasBackReferences || automata.backtracks) {
             return new Matches(search, 0).find();
         }
         Mode mode = automata.isAnchoredAtStart ? Mode.FORWARD : Mode.FORWARD_ANYWHERE;
@@ -64,7 +69,7 @@ public final class Regex {
     private Automata automata() {
         Automata automata = compiled.get();
         if (automata == null) {
-            RegexOptions options = RegexOptions.of(flags);
+            RegexOptions options = RegexOptions.of(flags, classes);
             options.hasJavaEscapes = hasJavaEscapes;
             automata = RegexParser.parse(pattern, options);
             compiled = new WeakReference<>(automata);

@@ -13,7 +13,8 @@ final class RegexOptions {
     }
 
     Syntax syntax = Syntax.ADVANCED;
-    boolean ignoresCase;
+    CharClasses classes = CharClasses.DEFAULT;
+boolean ignoresCase;
 
     /// White space and `#` comments are ignored.
     boolean isExpanded;
@@ -28,8 +29,8 @@ final class RegexOptions {
     boolean hasJavaEscapes;
 
     /// The flags argument of a function, in which `g` is the caller's concern. 22023 for an unknown letter.
-    static RegexOptions of(String flags) {
-        RegexOptions options = new RegexOptions();
+    static RegexOptions of(String flags, CharClasses classes) { RegexOptions options = new RegexOptions();
+options.classes = classes;
         for (int at = 0; at < flags.length(); at++) {
             if (flags.charAt(at) != 'g' && !options.apply(flags.charAt(at))) {
                 throw new QuorateException(
@@ -63,6 +64,7 @@ final class RegexOptions {
     RegexOptions copy() {
         RegexOptions copy = new RegexOptions();
         copy.syntax = syntax;
+copy.classes = classes;
         copy.ignoresCase = ignoresCase;
         copy.isExpanded = isExpanded;
         copy.stopsAtNewline = stopsAtNewline;

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Released versions accept some forms that PostgreSQL refuses, and stored constraints may use them. These stay
 /// valid: counts above 255, options inside the pattern, named groups, a quantified anchor or count, possessive
-/// quantifiers, atomic groups, `\x{…}`, and a hyphen after a class or range in brackets.
+/// quantifiers, atomic groups, `\x{…}`, and a hyphen after a class or range in brackets. A pattern in which a back
+/// reference involves a lookaround, or with a complex atomic group, is read a second time, for the [Backtracker].
 final class RegexParser {
     private static final int DEPTH_MAX = 1_000;
 
@@ -51,26 +52,40 @@ final class RegexParser {
     private long bytes;
     private boolean hasInnerOptions;
 
-    private RegexParser(String pattern, RegexOptions options) {
+    private int depthMax;
+
+/// Whether this is the reading for the [Backtracker], and whether the first has found that necessary.
+private final boolean backtracks;
+
+private boolean needsBacktracking;
+private boolean hasGroupInLookaround;
+private int referenceMax;
+
+private RegexParser(String pattern, RegexOptions options, boolean backtracks) {
+this.backtracks = backtracks;
         in = new PatternReader(pattern);
         sizeMax = EXPANSION_MAX + 2L * pattern.length();
         this.options = options;
     }
 
     static Automata parse(String pattern, RegexOptions options) {
-        RegexParser parser = new RegexParser(pattern, options);
-        Term root = parser.pattern();
-        return new Automata(
-                root, new Alphabet(parser.sets.keySet()), parser.groups, parser.lookarounds);
-    }
+        RegexParser parser = new RegexParser(pattern, options.copy(), false);
+Term root = parser.pattern();
+if (parser.needsBacktracking) {
+parser = new RegexParser(pattern, options, true);
+root = parser.pattern();
+}
+return new Automata(root, new Alphabet(parser.sets.keySet(), options.classes.word()), parser.groups, parser.lookarounds, parser.depthMax, parser.backtracks);
+}
 
-    private Term pattern() {
+private Term pattern() {
         readPrefixes();
         Term root = choice();
         if (in.peek() != END) {
             throw unbalancedParentheses();
         }
-        if (root.size > sizeMax) {
+        if (referenceMax > groups) { throw invalidReference(); }
+if (root.size > sizeMax) {
             throw tooComplex();
         }
         return root;
@@ -266,20 +281,28 @@ final class RegexParser {
     }
 
     private Term backReference(int number) {
-        Term group = closedGroups.get(number);
-        if (group == null || lookaroundDepth > 0) {
-            throw invalid("invalid backreference number");
-        }
-        // The group may have been read with another sensitivity to case.
+        if (backtracks) {
+referenceMax = Math.max(referenceMax, number);
+return Term.backReference(new Term.BackReference(number, anyText(), 1, 1, options.ignoresCase), Greed.NONE);
+}
+Term group = closedGroups.get(number);
+if (group == null || lookaroundDepth > 0) {
+needsBacktracking |= lookaroundDepth > 0 || hasGroupInLookaround;
+if (!needsBacktracking) { throw invalidReference(); }
+return chars(CharSet.ALL);
+}
+// The group may have been read with another sensitivity to case.
         Term outline =
                 hasInnerOptions
-                        ? Term.repeat(chars(CharSet.ALL), 0, Term.UNBOUNDED, Greed.NONE)
+                        ? anyText()
                         : group;
         return Term.backReference(
                 new Term.BackReference(number, outline, 1, 1, options.ignoresCase), Greed.NONE);
     }
 
-    private Term bracket() {
+    private Term anyText() { return Term.repeat(chars(CharSet.ALL), 0, Term.UNBOUNDED, Greed.NONE); }
+
+private Term bracket() {
         if (in.skip("[:<:]]")) {
             return anchor(Anchor.WORD_START);
         }
@@ -346,9 +369,9 @@ final class RegexParser {
         }
     }
 
-    /// Parentheses inside a lookaround capture nothing.
-    private Term capturingGroup() {
-        if (lookaroundDepth > 0) {
+    /// Parentheses inside a lookaround capture only for the [Backtracker].
+private Term capturingGroup() { if (lookaroundDepth > 0 && !backtracks) {
+hasGroupInLookaround = true;
             return body(options);
         }
         int number = ++groups;
@@ -362,7 +385,8 @@ final class RegexParser {
         if (++depth > DEPTH_MAX) {
             throw tooComplex();
         }
-        RegexOptions outside = options;
+        depthMax = Math.max(depthMax, depth);
+RegexOptions outside = options;
         options = inside;
         Term body = choice();
         options = outside;
@@ -396,7 +420,7 @@ final class RegexParser {
                     atom.shape instanceof Term.Chars
                             ? possessive(atom, count)
                             : atomic(Term.repeat(atom, count.min(), count.max(), Greed.LONGEST));
-        } else if (isEscape && atom.shape instanceof Term.BackReference one) {
+        } else if (isEscape && !backtracks && atom.shape instanceof Term.BackReference one) {
             term =
                     Term.backReference(
                             new Term.BackReference(
@@ -426,9 +450,10 @@ final class RegexParser {
     }
 
     private Term atomic(Term body) {
-        Cancellation.check();
-        Term term = new AtomicGroups(this::notAhead).rewrite(body);
-        charge(TERM_BYTES * body.size);
+Cancellation.check();
+Term term = backtracks || needsBacktracking ? null : new AtomicGroups(this::notAhead).rewrite(body);
+if (term == null) { needsBacktracking = true; return Term.atomic(body); }
+charge(TERM_BYTES * body.size);
         return term;
     }
 
@@ -478,7 +503,7 @@ final class RegexParser {
 
     private Term anchor(Anchor anchor) {
         // The alphabet must tell apart what anchors do.
-        chars(CharSet.WORD);
+        chars(options.classes.word());
         chars(CharSet.NEWLINE);
         return Term.position(anchor);
     }
@@ -502,7 +527,9 @@ final class RegexParser {
         StatementMemory.need(bytes);
     }
 
-    private static QuorateException nothingToRepeat() {
+    private static QuorateException invalidReference() { return invalid("invalid backreference number"); }
+
+private static QuorateException nothingToRepeat() {
         return invalid("quantifier operand invalid");
     }
 

@@ -32,7 +32,10 @@ final class Term {
 
     record Group(int number, Term body) implements Shape {}
 
-    /// From `min` to `max` copies of what a group captured.
+    /// Keeps the first match of its body. Only in patterns for the [Backtracker].
+record Atomic(Term body) implements Shape {}
+
+/// From `min` to `max` copies of what a group captured.
     ///
     /// @param outline matches at least all that the group can capture, if its anchors and lookarounds are ignored
     record BackReference(int group, Term outline, int min, int max, boolean ignoresCase)
@@ -58,7 +61,8 @@ final class Term {
     /// Whether it holds both greedy and non-greedy parts.
     final boolean isMixed;
 
-    final boolean hasBackReferences;
+    /// An [Atomic] counts as one: no automaton decides it either.
+final boolean hasBackReferences;
 
     /// The numbers of its groups; the first is larger than the last if it has none.
     final int firstGroup;
@@ -72,7 +76,7 @@ final class Term {
     private Term(Shape shape, List<Term> children, Greed own, long size) {
         Greed found = own;
         boolean mixed = false;
-        boolean references = shape instanceof BackReference;
+        boolean references = shape instanceof BackReference || shape instanceof Atomic;
         int first = shape instanceof Group group ? group.number() : Integer.MAX_VALUE;
         int last = shape instanceof Group group ? group.number() : 0;
         for (Term child : children) {
@@ -100,8 +104,10 @@ final class Term {
     }
 
     static Term lookaround(Lookaround look) {
-        return new Term(look, List.of(), Greed.NONE, 1 + look.body().size);
-    }
+        List<Term> children = look.body().isPlain() ? List.of() : List.of(look.body());
+return new Term(look, children, Greed.NONE, 1 + look.body().size); }
+
+static Term atomic(Term body) { return new Term(new Atomic(body), List.of(body), Greed.NONE, body.size); }
 
     static Term group(int number, Term body) {
         return new Term(new Group(number, body), List.of(body), Greed.NONE, body.size);
@@ -186,7 +192,7 @@ final class Term {
                     !parts.isEmpty() && parts.getFirst().isAnchoredAtStart();
             case Choice choice -> choice.branches().stream().allMatch(Term::isAnchoredAtStart);
             case Group group -> group.body().isAnchoredAtStart();
-            case Chars _, Lookaround _, Repeat _, BackReference _ -> false;
+            case Chars _, Lookaround _, Repeat _, Atomic _, BackReference _ -> false;
         };
     }
 

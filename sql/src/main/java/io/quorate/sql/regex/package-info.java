@@ -5,7 +5,8 @@
 /// matches begin and end, and [Captures] then divides a match among the groups.
 ///
 /// For a given pattern all of this takes time linear in the text. Back references are the exception: the automata
-/// only narrow down the candidates, which are then tried one by one. Every search can be cancelled.
+/// only narrow down the candidates, which are then tried one by one. Those that involve a lookaround need the
+/// [Backtracker]. Every search can be cancelled.
 @NullMarked
 package io.quorate.sql.regex;
 

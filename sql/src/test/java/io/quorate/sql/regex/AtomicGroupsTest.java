@@ -34,13 +34,14 @@ final class AtomicGroupsTest {
     }
 
     @Test
-    void whatCannotBeRewrittenIsRefused() {
+    void whatCannotBeRewrittenIsMatchedByBacktracking() {
         String nested = "(?>" + "(?:".repeat(60) + "a" + ")+?".repeat(60) + ")";
         for (String pattern :
                 List.of(nested, "(?>(?:a*)*)", "(a)(?>\\1)", "(a){2,3}+", "(?>(?:ab){5000})")) {
-            assertThatThrownBy(() -> Regex.compile(pattern, ""))
-                    .hasMessageContaining("too complex");
-        }
+            for (String text : List.of("b", "aa", "ab".repeat(5_000))) {
+assertThat(Regex.compile(pattern, "").isIn(text)).as(pattern).isEqualTo(Pattern.compile(pattern).matcher(text).find());
+}
+}
     }
 
     @Test
