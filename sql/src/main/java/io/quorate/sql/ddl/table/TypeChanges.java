@@ -85,8 +85,14 @@ final class TypeChanges {
             }
             ColumnDescriptor changed = retyped(old, action, before, session);
             columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
-            // Of two changes of a column, the last gives its values.
-            using.compute(changed.id(), (_, _) -> action.using());
+            // Of two changes of a column, the last gives its values. The first is only checked.
+            Expression superseded =
+                    action.using() == null
+                            ? using.remove(old.id())
+                            : using.put(old.id(), action.using());
+            if (superseded != null) {
+                session.conversion(original, before, Map.of(old.id(), superseded));
+            }
         }
         TableDescriptor after =
                 IndexCollations.retyped(
