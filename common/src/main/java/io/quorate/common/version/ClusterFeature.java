@@ -51,6 +51,7 @@ public enum ClusterFeature {
     COMMIT_LEVELS(4, "a synchronous_commit other than on"),
     LOCK_HOLDER_INQUIRY(4, "a question to the holder of a row lock"),
     KEY_CHECKS_ON_BLOCKED_TABLES(4, "a check of a foreign key during an index build"),
+    UNICODE_CLASSES(4, "a character class under an ICU collation"),
     ;
 
     private final int since;

@@ -1,7 +1,9 @@
 package io.quorate.sql.algebra;
 
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlOperator;
+import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 
@@ -38,6 +40,7 @@ public final class ExprVersions {
             required.add(BuiltIn.OPERATOR, operator.oid(), operator.symbol());
         }
         required.add(BuiltIn.FUNCTION, callee.oid(), callee.name());
+        required.addIf(UnicodePatterns.isVariant(callee.oid()), ClusterFeature.UNICODE_CLASSES);
         callee.argumentTypes().forEach(required::add);
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The types at one place of call, after resolution: nothing polymorphic is left.
 ///
-/// @param collation that the arguments of a user's routine derive; null for the default
+/// @param collation that the arguments of a user's routine or a regular expression derive; null for the default
 /// @param domains for each argument of a user's routine, the oid of its domain or 0; empty if none is known
 public record Signature(
         List<SqlType> argumentTypes,

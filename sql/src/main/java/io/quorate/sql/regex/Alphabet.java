@@ -1,7 +1,7 @@
 package io.quorate.sql.regex;
 
-import io.quorate.sql.regex.Anchor.Neighbor;
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.regex.Anchor.Neighbor;
 import java.util.Arrays;
 import java.util.Collection;
 
@@ -23,10 +23,10 @@ final class Alphabet {
     private final int size;
 
     /// The characters of words, for anchors.
-private final CharSet word;
+    private final CharSet word;
 
-Alphabet(Collection<CharSet> sets, CharSet word) {
-this.word = word;
+    Alphabet(Collection<CharSet> sets, CharSet word) {
+        this.word = word;
         IntList bounds = new IntList();
         bounds.add(0);
         bounds.add(CharSet.END);
@@ -52,12 +52,14 @@ this.word = word;
     }
 
     /// @param c negative beyond either end of the text
-Neighbor neighbor(int c) {
-if (c < 0) { return Neighbor.NONE; }
-return c == '\n' ? Neighbor.NEWLINE : word.contains(c) ? Neighbor.WORD : Neighbor.OTHER;
-}
+    Neighbor neighbor(int c) {
+        if (c < 0) {
+            return Neighbor.NONE;
+        }
+        return c == '\n' ? Neighbor.NEWLINE : word.contains(c) ? Neighbor.WORD : Neighbor.OTHER;
+    }
 
-/// Including [#EDGE].
+    /// Including [#EDGE].
     int size() {
         return size;
     }

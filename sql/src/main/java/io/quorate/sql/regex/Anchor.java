@@ -17,9 +17,9 @@ enum Anchor {
         NEWLINE,
         WORD,
         OTHER
-}
+    }
 
-boolean holds(Neighbor before, Neighbor after) {
+    boolean holds(Neighbor before, Neighbor after) {
         boolean wordBefore = before == Neighbor.WORD;
         boolean wordAfter = after == Neighbor.WORD;
         return switch (this) {

@@ -1,10 +1,10 @@
 package io.quorate.sql.regex;
 
-import org.jspecify.annotations.Nullable;
 import io.quorate.sql.regex.Term.Greed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Rewrites an atomic group, which keeps the first match that a backtracking matcher finds, into lookaheads. Each
 /// decision in it gets the condition that no preferred decision would let the rest of the group match.
@@ -17,7 +17,7 @@ final class AtomicGroups {
 
     private final UnaryOperator<Term> notAhead;
     private int steps;
-private boolean hasGivenUp;
+    private boolean hasGivenUp;
 
     /// @param notAhead makes the negative lookahead of a term
     AtomicGroups(UnaryOperator<Term> notAhead) {
@@ -25,20 +25,29 @@ private boolean hasGivenUp;
     }
 
     /// Null for a large body, and for one with a back reference, a counted group or a loop that can match nothing.
-@Nullable Term rewrite(Term body) {
-Term rewritten = body.size > SIZE_MAX || body.hasBackReferences ? giveUp() : first(body, Term.EMPTY);
-return hasGivenUp ? null : rewritten;
-}
+    @Nullable Term rewrite(Term body) {
+        Term rewritten =
+                body.size > SIZE_MAX || body.hasBackReferences ? giveUp() : first(body, Term.EMPTY);
+        return hasGivenUp ? null : rewritten;
+    }
 
-private Term giveUp() { hasGivenUp = true; return Term.EMPTY; }
+    private Term giveUp() {
+        hasGivenUp = true;
+        return Term.EMPTY;
+    }
 
-/// Of the matches of the term that `rest` can follow, only the first.
+    /// Of the matches of the term that `rest` can follow, only the first.
     private Term first(Term term, Term rest) {
         if (++steps > STEPS_MAX) {
             return giveUp();
         }
         return switch (term.shape) {
-            case Term.Chars _, Term.Position _, Term.Lookaround _, Term.Atomic _, Term.BackReference _ -> term;
+            case Term.Chars _,
+                    Term.Position _,
+                    Term.Lookaround _,
+                    Term.Atomic _,
+                    Term.BackReference _ ->
+                    term;
             case Term.Group group -> Term.group(group.number(), first(group.body(), rest));
             case Term.Sequence(List<Term> parts) -> {
                 List<Term> rewritten = new ArrayList<>();

@@ -19,11 +19,11 @@ final class Automata {
     final int lookaroundCount;
     final boolean isAnchoredAtStart;
 
-/// The deepest nesting of parentheses.
-final int depth;
+    /// The deepest nesting of parentheses.
+    final int depth;
 
-/// Whether the [Backtracker] matches the pattern. Only its plain lookarounds then have automata.
-final boolean backtracks;
+    /// Whether the [Backtracker] matches the pattern. Only its plain lookarounds then have automata.
+    final boolean backtracks;
 
     private final Map<Key, Dfa> cache = new ConcurrentHashMap<>();
     private final CacheBudget budget;
@@ -31,9 +31,15 @@ final boolean backtracks;
     /// Saves each row a lookup.
     private volatile @Nullable Dfa lastOfRoot;
 
-    Automata(Term root, Alphabet alphabet, int groupCount, int lookaroundCount, int depth, boolean backtracks) {
-this.depth = depth;
-this.backtracks = backtracks;
+    Automata(
+            Term root,
+            Alphabet alphabet,
+            int groupCount,
+            int lookaroundCount,
+            int depth,
+            boolean backtracks) {
+        this.depth = depth;
+        this.backtracks = backtracks;
         this.root = root;
         this.alphabet = alphabet;
         this.groupCount = groupCount;

@@ -4,7 +4,6 @@ import io.quorate.sql.regex.Term.Greed;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Matches the patterns that automata cannot: a back reference involves a lookaround, or [AtomicGroups] gives up.
 /// PostgreSQL refuses them. They follow Perl's rules: the first match in order of preference wins, and groups inside
@@ -16,12 +15,15 @@ final class Backtracker {
     private static final int UNSET = -1;
 
     /// What an entry of the trail may keep alive in goals, for each level of parentheses.
-private static final int LEVEL_BYTES = 96;
+    private static final int LEVEL_BYTES = 96;
 
-/// What is left to match, as a linked list.
+    /// What is left to match, as a linked list.
     private sealed interface Goal {}
 
-    private enum End implements Goal { SUCCESS, FAILURE }
+    private enum End implements Goal {
+        SUCCESS,
+        FAILURE
+    }
 
     private record Match(Term term, Goal next) implements Goal {}
 
@@ -89,7 +91,9 @@ private static final int LEVEL_BYTES = 96;
             case End _ -> unwind();
             case Match(Term term, Goal next) -> enter(term, next);
             case Parts(List<Term> parts, int index, Goal next) ->
-                index == parts.size() ? next : enter(parts.get(index), new Parts(parts, index + 1, next));
+                    index == parts.size()
+                            ? next
+                            : enter(parts.get(index), new Parts(parts, index + 1, next));
             case Branches(List<Term> branches, int index, Goal next) -> {
                 if (index + 1 < branches.size()) {
                     push(new Alternative(new Branches(branches, index + 1, next), at));
@@ -130,15 +134,22 @@ private static final int LEVEL_BYTES = 96;
             case Term.Chars(CharSet set) -> onlyIf(consume(set), next);
             case Term.Position(Anchor anchor) -> {
                 Alphabet alphabet = search.automata.alphabet;
-                yield onlyIf(anchor.holds(alphabet.neighbor(search.before(at)), alphabet.neighbor(search.after(at))), next);
+                yield onlyIf(
+                        anchor.holds(
+                                alphabet.neighbor(search.before(at)),
+                                alphabet.neighbor(search.after(at))),
+                        next);
             }
             case Term.Lookaround look -> onlyIf(holds(look), next);
             case Term.Atomic(Term body) -> onlyIf(solve(new Match(body, End.SUCCESS)), next);
             case Term.Sequence(List<Term> parts) -> new Parts(parts, 0, next);
             case Term.Choice(List<Term> branches) -> new Branches(branches, 0, next);
-            case Term.Group(int number, Term body) -> new Match(body, new CloseGroup(number, at, next));
-            case Term.Repeat repeat when term.greed != Greed.SHORTEST && repeat.body().shape instanceof Term.Chars(CharSet set) ->
-                longestRun(set, repeat, next);
+            case Term.Group(int number, Term body) ->
+                    new Match(body, new CloseGroup(number, at, next));
+            case Term.Repeat repeat
+                    when term.greed != Greed.SHORTEST
+                            && repeat.body().shape instanceof Term.Chars(CharSet set) ->
+                    longestRun(set, repeat, next);
             case Term.Repeat _ -> new Rounds(term, 0, UNSET, next);
             case Term.BackReference reference -> onlyIf(consumeCopy(reference), next);
         };
@@ -150,7 +161,10 @@ private static final int LEVEL_BYTES = 96;
         if (at == rounds.lastStart() || rounds.done() == repeat.max()) {
             return rounds.next();
         }
-        Goal more = new Match(repeat.body(), new Rounds(rounds.term(), rounds.done() + 1, at, rounds.next()));
+        Goal more =
+                new Match(
+                        repeat.body(),
+                        new Rounds(rounds.term(), rounds.done() + 1, at, rounds.next()));
         if (rounds.done() < repeat.min()) {
             return more;
         }
@@ -175,9 +189,13 @@ private static final int LEVEL_BYTES = 96;
             return search.holds(look, at);
         }
         int position = at;
-        boolean matches = solve(look.isBehind()
-            ? new Retreat((int) Math.max(0, at - lengthMax(look.body())), new Match(look.body(), new EndAt(position)))
-            : new Match(look.body(), End.SUCCESS));
+        boolean matches =
+                solve(
+                        look.isBehind()
+                                ? new Retreat(
+                                        (int) Math.max(0, at - lengthMax(look.body())),
+                                        new Match(look.body(), new EndAt(position)))
+                                : new Match(look.body(), End.SUCCESS));
         at = position;
         return matches != look.isNegated();
     }
@@ -185,16 +203,17 @@ private static final int LEVEL_BYTES = 96;
     /// An upper bound on the UTF-16 length of a term's matches.
     private long lengthMax(Term term) {
         search.spend(1);
-        long length = switch (term.shape) {
-            case Term.Chars _ -> 2;
-            case Term.Position _, Term.Lookaround _ -> 0;
-            case Term.Atomic atomic -> lengthMax(atomic.body());
-            case Term.Group group -> lengthMax(group.body());
-            case Term.Sequence sequence -> totalLengthMax(sequence.parts());
-            case Term.Choice choice -> totalLengthMax(choice.branches());
-            case Term.Repeat repeat -> repeat.max() * lengthMax(repeat.body());
-            case Term.BackReference _ -> Term.UNBOUNDED;
-        };
+        long length =
+                switch (term.shape) {
+                    case Term.Chars _ -> 2;
+                    case Term.Position _, Term.Lookaround _ -> 0;
+                    case Term.Atomic atomic -> lengthMax(atomic.body());
+                    case Term.Group group -> lengthMax(group.body());
+                    case Term.Sequence sequence -> totalLengthMax(sequence.parts());
+                    case Term.Choice choice -> totalLengthMax(choice.branches());
+                    case Term.Repeat repeat -> repeat.max() * lengthMax(repeat.body());
+                    case Term.BackReference _ -> Term.UNBOUNDED;
+                };
         return Math.min(length, Term.UNBOUNDED);
     }
 
@@ -217,7 +236,10 @@ private static final int LEVEL_BYTES = 96;
         int from = bounds[2 * reference.group()];
         int length = bounds[2 * reference.group() + 1] - from;
         search.spend(length);
-        boolean matches = from != UNSET && search.text.regionMatches(reference.ignoresCase(), at, search.text, from, length);
+        boolean matches =
+                from != UNSET
+                        && search.text.regionMatches(
+                                reference.ignoresCase(), at, search.text, from, length);
         at += matches ? length : 0;
         return matches;
     }

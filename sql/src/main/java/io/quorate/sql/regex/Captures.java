@@ -35,9 +35,11 @@ final class Captures {
     }
 
     /// A matcher that sets these groups as it goes.
-Backtracker backtracker() { return new Backtracker(search, bounds); }
+    Backtracker backtracker() {
+        return new Backtracker(search, bounds);
+    }
 
-int start(int group) {
+    int start(int group) {
         return bounds[2 * group];
     }
 
@@ -55,7 +57,7 @@ int start(int group) {
                 switch (term.shape) {
                     case Term.Chars _, Term.Position _, Term.Lookaround _ -> true;
                     case Term.Atomic _ -> throw Check.unreachable("the backtracker matches it");
-case Term.Group group -> {
+                    case Term.Group group -> {
                         bounds[2 * group.number()] = start;
                         bounds[2 * group.number() + 1] = end;
                         yield divide(group.body(), start, end);

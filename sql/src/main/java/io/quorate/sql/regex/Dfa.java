@@ -90,7 +90,7 @@ final class Dfa {
 
     final Mode mode;
     private final Program program;
-private final Alphabet alphabet;
+    private final Alphabet alphabet;
     private final CacheBudget budget;
     private final int tableSize;
     private final Map<Kernel, State> states = new ConcurrentHashMap<>();
@@ -98,7 +98,7 @@ private final Alphabet alphabet;
 
     Dfa(Term term, Mode mode, Alphabet alphabet, CacheBudget budget) {
         this.mode = mode;
-this.alphabet = alphabet;
+        this.alphabet = alphabet;
         this.budget = budget;
         this.tableSize = Math.min(alphabet.size(), TABLE_SIZE_MAX);
         budget.charge(STATE_BYTES + term.size * Program.INSTRUCTION_BYTES);

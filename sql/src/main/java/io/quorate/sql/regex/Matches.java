@@ -1,8 +1,8 @@
 package io.quorate.sql.regex;
 
-import java.util.Objects;
 import io.quorate.sql.regex.Dfa.Mode;
 import java.util.BitSet;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The matches of a pattern in a text, from left to right. Of those that start at one position the longest is taken,
@@ -11,11 +11,11 @@ public final class Matches {
     private final Search search;
     private final Term root;
     private final int length;
-    
-/// Exactly one of the two finds the ends of matches.
-private final @Nullable Scan scan;
 
-private final @Nullable Backtracker backtracker;
+    /// Exactly one of the two finds the ends of matches.
+    private final @Nullable Scan scan;
+
+    private final @Nullable Backtracker backtracker;
 
     /// Where matches start. Trying each position in turn is faster for most patterns, so this is computed only once
     /// that has proved wasteful.
@@ -32,9 +32,12 @@ private final @Nullable Backtracker backtracker;
         this.search = search;
         this.root = search.automata.root;
         this.length = search.text.length();
-        this.scan = search.automata.backtracks ? null : search.scan(search.automata.ofRoot(Mode.FORWARD), 0, length);
+        this.scan =
+                search.automata.backtracks
+                        ? null
+                        : search.scan(search.automata.ofRoot(Mode.FORWARD), 0, length);
         this.next = from;
-this.backtracker = search.automata.backtracks ? captures().backtracker() : null;
+        this.backtracker = search.automata.backtracks ? captures().backtracker() : null;
     }
 
     /// Moves to the next match, which starts no earlier than the previous one ended.
@@ -86,8 +89,10 @@ this.backtracker = search.automata.backtracks ? captures().backtracker() : null;
     }
 
     private int endOfMatch(int at) {
-        if (scan == null) { return Objects.requireNonNull(backtracker).match(at); }
-scan.restart(at);
+        if (scan == null) {
+            return Objects.requireNonNull(backtracker).match(at);
+        }
+        scan.restart(at);
         if (!root.hasBackReferences) {
             return root.greed == Term.Greed.SHORTEST ? scan.next() : scan.last();
         }

@@ -61,7 +61,7 @@ final class Program {
             }
             case Term.Lookaround look -> isOutline ? next : add(new Look(look, next));
             case Term.Atomic atomic -> emit(atomic.body(), next, isOutline);
-case Term.Group group -> emit(group.body(), next, isOutline);
+            case Term.Group group -> emit(group.body(), next, isOutline);
             case Term.Sequence(List<Term> parts) -> {
                 int start = next;
                 for (Term part : isBackward ? parts : parts.reversed()) {

@@ -8,13 +8,13 @@ public final class Regex {
     private final String pattern;
     private final String flags;
     private final CharClasses classes;
-private final boolean hasJavaEscapes;
+    private final boolean hasJavaEscapes;
 
     /// Weak, because cached plans and `jsonpath` values hold patterns and do not count their automata.
     private volatile WeakReference<Automata> compiled = new WeakReference<>(null);
 
     private Regex(String pattern, String flags, CharClasses classes, boolean hasJavaEscapes) {
-this.classes = classes;
+        this.classes = classes;
         this.hasJavaEscapes = hasJavaEscapes;
         this.pattern = pattern;
         this.flags = flags;
@@ -24,10 +24,11 @@ this.classes = classes;
     ///
     /// @param flags the letters of the embedded options; `g` is allowed and left to the caller
     public static Regex compile(String pattern, String flags) {
-        return compile(pattern, flags, CharClasses.DEFAULT); }
+        return compile(pattern, flags, CharClasses.DEFAULT);
+    }
 
-public static Regex compile(String pattern, String flags, CharClasses classes) {
-return new Regex(pattern, flags, classes, false).checked();
+    public static Regex compile(String pattern, String flags, CharClasses classes) {
+        return new Regex(pattern, flags, classes, false).checked();
     }
 
     /// For `like_regex`, which released versions read in Java's dialect: the usual escapes that only Java has stay

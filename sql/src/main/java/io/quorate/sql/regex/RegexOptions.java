@@ -14,7 +14,7 @@ final class RegexOptions {
 
     Syntax syntax = Syntax.ADVANCED;
     CharClasses classes = CharClasses.DEFAULT;
-boolean ignoresCase;
+    boolean ignoresCase;
 
     /// White space and `#` comments are ignored.
     boolean isExpanded;
@@ -29,8 +29,9 @@ boolean ignoresCase;
     boolean hasJavaEscapes;
 
     /// The flags argument of a function, in which `g` is the caller's concern. 22023 for an unknown letter.
-    static RegexOptions of(String flags, CharClasses classes) { RegexOptions options = new RegexOptions();
-options.classes = classes;
+    static RegexOptions of(String flags, CharClasses classes) {
+        RegexOptions options = new RegexOptions();
+        options.classes = classes;
         for (int at = 0; at < flags.length(); at++) {
             if (flags.charAt(at) != 'g' && !options.apply(flags.charAt(at))) {
                 throw new QuorateException(
@@ -64,7 +65,7 @@ options.classes = classes;
     RegexOptions copy() {
         RegexOptions copy = new RegexOptions();
         copy.syntax = syntax;
-copy.classes = classes;
+        copy.classes = classes;
         copy.ignoresCase = ignoresCase;
         copy.isExpanded = isExpanded;
         copy.stopsAtNewline = stopsAtNewline;

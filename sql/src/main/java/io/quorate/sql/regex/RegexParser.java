@@ -54,15 +54,15 @@ final class RegexParser {
 
     private int depthMax;
 
-/// Whether this is the reading for the [Backtracker], and whether the first has found that necessary.
-private final boolean backtracks;
+    /// Whether this is the reading for the [Backtracker], and whether the first has found that necessary.
+    private final boolean backtracks;
 
-private boolean needsBacktracking;
-private boolean hasGroupInLookaround;
-private int referenceMax;
+    private boolean needsBacktracking;
+    private boolean hasGroupInLookaround;
+    private int referenceMax;
 
-private RegexParser(String pattern, RegexOptions options, boolean backtracks) {
-this.backtracks = backtracks;
+    private RegexParser(String pattern, RegexOptions options, boolean backtracks) {
+        this.backtracks = backtracks;
         in = new PatternReader(pattern);
         sizeMax = EXPANSION_MAX + 2L * pattern.length();
         this.options = options;
@@ -70,22 +70,30 @@ this.backtracks = backtracks;
 
     static Automata parse(String pattern, RegexOptions options) {
         RegexParser parser = new RegexParser(pattern, options.copy(), false);
-Term root = parser.pattern();
-if (parser.needsBacktracking) {
-parser = new RegexParser(pattern, options, true);
-root = parser.pattern();
-}
-return new Automata(root, new Alphabet(parser.sets.keySet(), options.classes.word()), parser.groups, parser.lookarounds, parser.depthMax, parser.backtracks);
-}
+        Term root = parser.pattern();
+        if (parser.needsBacktracking) {
+            parser = new RegexParser(pattern, options, true);
+            root = parser.pattern();
+        }
+        return new Automata(
+                root,
+                new Alphabet(parser.sets.keySet(), options.classes.word()),
+                parser.groups,
+                parser.lookarounds,
+                parser.depthMax,
+                parser.backtracks);
+    }
 
-private Term pattern() {
+    private Term pattern() {
         readPrefixes();
         Term root = choice();
         if (in.peek() != END) {
             throw unbalancedParentheses();
         }
-        if (referenceMax > groups) { throw invalidReference(); }
-if (root.size > sizeMax) {
+        if (referenceMax > groups) {
+            throw invalidReference();
+        }
+        if (root.size > sizeMax) {
             throw tooComplex();
         }
         return root;
@@ -282,27 +290,30 @@ if (root.size > sizeMax) {
 
     private Term backReference(int number) {
         if (backtracks) {
-referenceMax = Math.max(referenceMax, number);
-return Term.backReference(new Term.BackReference(number, anyText(), 1, 1, options.ignoresCase), Greed.NONE);
-}
-Term group = closedGroups.get(number);
-if (group == null || lookaroundDepth > 0) {
-needsBacktracking |= lookaroundDepth > 0 || hasGroupInLookaround;
-if (!needsBacktracking) { throw invalidReference(); }
-return chars(CharSet.ALL);
-}
-// The group may have been read with another sensitivity to case.
-        Term outline =
-                hasInnerOptions
-                        ? anyText()
-                        : group;
+            referenceMax = Math.max(referenceMax, number);
+            return Term.backReference(
+                    new Term.BackReference(number, anyText(), 1, 1, options.ignoresCase),
+                    Greed.NONE);
+        }
+        Term group = closedGroups.get(number);
+        if (group == null || lookaroundDepth > 0) {
+            needsBacktracking |= lookaroundDepth > 0 || hasGroupInLookaround;
+            if (!needsBacktracking) {
+                throw invalidReference();
+            }
+            return chars(CharSet.ALL);
+        }
+        // The group may have been read with another sensitivity to case.
+        Term outline = hasInnerOptions ? anyText() : group;
         return Term.backReference(
                 new Term.BackReference(number, outline, 1, 1, options.ignoresCase), Greed.NONE);
     }
 
-    private Term anyText() { return Term.repeat(chars(CharSet.ALL), 0, Term.UNBOUNDED, Greed.NONE); }
+    private Term anyText() {
+        return Term.repeat(chars(CharSet.ALL), 0, Term.UNBOUNDED, Greed.NONE);
+    }
 
-private Term bracket() {
+    private Term bracket() {
         if (in.skip("[:<:]]")) {
             return anchor(Anchor.WORD_START);
         }
@@ -370,8 +381,9 @@ private Term bracket() {
     }
 
     /// Parentheses inside a lookaround capture only for the [Backtracker].
-private Term capturingGroup() { if (lookaroundDepth > 0 && !backtracks) {
-hasGroupInLookaround = true;
+    private Term capturingGroup() {
+        if (lookaroundDepth > 0 && !backtracks) {
+            hasGroupInLookaround = true;
             return body(options);
         }
         int number = ++groups;
@@ -386,7 +398,7 @@ hasGroupInLookaround = true;
             throw tooComplex();
         }
         depthMax = Math.max(depthMax, depth);
-RegexOptions outside = options;
+        RegexOptions outside = options;
         options = inside;
         Term body = choice();
         options = outside;
@@ -450,10 +462,16 @@ RegexOptions outside = options;
     }
 
     private Term atomic(Term body) {
-Cancellation.check();
-Term term = backtracks || needsBacktracking ? null : new AtomicGroups(this::notAhead).rewrite(body);
-if (term == null) { needsBacktracking = true; return Term.atomic(body); }
-charge(TERM_BYTES * body.size);
+        Cancellation.check();
+        Term term =
+                backtracks || needsBacktracking
+                        ? null
+                        : new AtomicGroups(this::notAhead).rewrite(body);
+        if (term == null) {
+            needsBacktracking = true;
+            return Term.atomic(body);
+        }
+        charge(TERM_BYTES * body.size);
         return term;
     }
 
@@ -527,9 +545,11 @@ charge(TERM_BYTES * body.size);
         StatementMemory.need(bytes);
     }
 
-    private static QuorateException invalidReference() { return invalid("invalid backreference number"); }
+    private static QuorateException invalidReference() {
+        return invalid("invalid backreference number");
+    }
 
-private static QuorateException nothingToRepeat() {
+    private static QuorateException nothingToRepeat() {
         return invalid("quantifier operand invalid");
     }
 

@@ -31,14 +31,20 @@ public final class RequiredText {
     /// @param normalize also gives the character that stands for the start or end of a line or of the text, as that of a newline
     public static RequiredText of(String pattern, String flags, IntUnaryOperator normalize) {
         Term plain = parse(pattern, flags, CharClasses.DEFAULT);
-// The result must hold under any collation. Only brackets can narrow a class down to one character.
-boolean isAmbiguous = pattern.contains("[^") && CharClasses.mayAffect(pattern);
-return new RequiredText(isAmbiguous ? Term.choice(List.of(plain, parse(pattern, flags, CharClasses.UNICODE))) : plain, normalize, 0);
-}
+        // The result must hold under any collation. Only brackets can narrow a class down to one
+        // character.
+        boolean isAmbiguous = pattern.contains("[^") && CharClasses.mayAffect(pattern);
+        return new RequiredText(
+                isAmbiguous
+                        ? Term.choice(List.of(plain, parse(pattern, flags, CharClasses.UNICODE)))
+                        : plain,
+                normalize,
+                0);
+    }
 
-private static Term parse(String pattern, String flags, CharClasses classes) {
-return RegexParser.parse(pattern, RegexOptions.of(flags, classes)).root;
-}
+    private static Term parse(String pattern, String flags, CharClasses classes) {
+        return RegexParser.parse(pattern, RegexOptions.of(flags, classes)).root;
+    }
 
     /// Each of them occurs.
     public List<String> parts() {
@@ -62,7 +68,7 @@ return RegexParser.parse(pattern, RegexOptions.of(flags, classes)).root;
             case Term.Lookaround _ -> {}
             case Term.Sequence sequence -> sequence.parts().forEach(part -> add(part, depth + 1));
             case Term.Atomic atomic -> add(atomic.body(), depth + 1);
-case Term.Group group -> add(group.body(), depth + 1);
+            case Term.Group group -> add(group.body(), depth + 1);
             case Term.Choice choice -> {
                 endRun();
                 choices.add(

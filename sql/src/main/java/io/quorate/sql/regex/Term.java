@@ -33,9 +33,9 @@ final class Term {
     record Group(int number, Term body) implements Shape {}
 
     /// Keeps the first match of its body. Only in patterns for the [Backtracker].
-record Atomic(Term body) implements Shape {}
+    record Atomic(Term body) implements Shape {}
 
-/// From `min` to `max` copies of what a group captured.
+    /// From `min` to `max` copies of what a group captured.
     ///
     /// @param outline matches at least all that the group can capture, if its anchors and lookarounds are ignored
     record BackReference(int group, Term outline, int min, int max, boolean ignoresCase)
@@ -62,7 +62,7 @@ record Atomic(Term body) implements Shape {}
     final boolean isMixed;
 
     /// An [Atomic] counts as one: no automaton decides it either.
-final boolean hasBackReferences;
+    final boolean hasBackReferences;
 
     /// The numbers of its groups; the first is larger than the last if it has none.
     final int firstGroup;
@@ -105,9 +105,12 @@ final boolean hasBackReferences;
 
     static Term lookaround(Lookaround look) {
         List<Term> children = look.body().isPlain() ? List.of() : List.of(look.body());
-return new Term(look, children, Greed.NONE, 1 + look.body().size); }
+        return new Term(look, children, Greed.NONE, 1 + look.body().size);
+    }
 
-static Term atomic(Term body) { return new Term(new Atomic(body), List.of(body), Greed.NONE, body.size); }
+    static Term atomic(Term body) {
+        return new Term(new Atomic(body), List.of(body), Greed.NONE, body.size);
+    }
 
     static Term group(int number, Term body) {
         return new Term(new Group(number, body), List.of(body), Greed.NONE, body.size);

@@ -1,7 +1,6 @@
 package io.quorate.sql.regex;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.SplittableRandom;
@@ -39,9 +38,11 @@ final class AtomicGroupsTest {
         for (String pattern :
                 List.of(nested, "(?>(?:a*)*)", "(a)(?>\\1)", "(a){2,3}+", "(?>(?:ab){5000})")) {
             for (String text : List.of("b", "aa", "ab".repeat(5_000))) {
-assertThat(Regex.compile(pattern, "").isIn(text)).as(pattern).isEqualTo(Pattern.compile(pattern).matcher(text).find());
-}
-}
+                assertThat(Regex.compile(pattern, "").isIn(text))
+                        .as(pattern)
+                        .isEqualTo(Pattern.compile(pattern).matcher(text).find());
+            }
+        }
     }
 
     @Test

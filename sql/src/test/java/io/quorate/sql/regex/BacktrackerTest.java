@@ -11,16 +11,27 @@ import org.junit.jupiter.api.Test;
 /// Back references that involve lookarounds match as in `java.util.regex`, which release 0.2.0 used.
 final class BacktrackerTest {
     /// Each `@` stands for a generated pattern without groups.
-    private static final List<String> FORMS = List.of(
-        "(@)(?!\\1)@", "(@)@(?=@\\1+)", "^(?!@(@)@\\1)@", "(?=(@))\\1@", "(?:([ab]@)(?!\\1))+@",
-        "(?<=(a|bb?))@\\1", "(@)(?>@\\1|@)@", "(@)\\1*+@", "(?i)(?=(@))(@)(?!\\2(?=\\1))");
+    private static final List<String> FORMS =
+            List.of(
+                    "(@)(?!\\1)@",
+                    "(@)@(?=@\\1+)",
+                    "^(?!@(@)@\\1)@",
+                    "(?=(@))\\1@",
+                    "(?:([ab]@)(?!\\1))+@",
+                    "(?<=(a|bb?))@\\1",
+                    "(@)(?>@\\1|@)@",
+                    "(@)\\1*+@",
+                    "(?i)(?=(@))(@)(?!\\2(?=\\1))");
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("quorate.seed", 1));
 
     @Test
     void generatedPatternsMatchAsInJava() {
         for (int i = 0; i < Integer.getInteger("quorate.queries", 1_000); i++) {
-            String pattern = Pattern.compile("@").matcher(FORMS.get(i % FORMS.size())).replaceAll(_ -> part(2));
+            String pattern =
+                    Pattern.compile("@")
+                            .matcher(FORMS.get(i % FORMS.size()))
+                            .replaceAll(_ -> part(2));
             String text = "";
             for (int length = random.nextInt(9); length > 0; length--) {
                 text += oneOf("a", "a", "b", "b", "A", "é");
@@ -33,8 +44,9 @@ final class BacktrackerTest {
                 // Java keeps what an abandoned round captured.
                 int groups = pattern.startsWith("(?:") ? 0 : expected.groupCount();
                 for (int group = 0; group <= groups; group++) {
-                    assertThat(List.of(actual.start(group), actual.end(group))).as(input)
-                        .isEqualTo(List.of(expected.start(group), expected.end(group)));
+                    assertThat(List.of(actual.start(group), actual.end(group)))
+                            .as(input)
+                            .isEqualTo(List.of(expected.start(group), expected.end(group)));
                 }
             }
             assertThat(actual.find()).as(input).isFalse();

@@ -4,19 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.BuiltInTrigger;
+import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.function.resolve.Operators;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.version.BuiltIn;
+import io.quorate.sql.version.RequiredVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -71,6 +78,25 @@ final class BuiltInVersionsTest {
                     .endsWith("needs cluster version 4");
             node.setClusterVersion(4);
             assertThat(SessionScriptTest.answer(session, later)).containsExactly("CREATE FUNCTION");
+        }
+    }
+
+    @Test
+    void unicodeClassesAreSentOnlyToNodesThatHaveThem() {
+        Operators operators = Functions.builtin().operators();
+        int original = operators.resolve("~", SqlType.TEXT, SqlType.TEXT).operator().oid();
+        Expr text = new Expr.ColumnRef(0, SqlType.TEXT);
+        for (int oid : List.of(original, UnicodePatterns.variantOid(original))) {
+            Callee callee =
+                    Callee.of(
+                            Objects.requireNonNull(
+                                    operators.bound(
+                                            oid,
+                                            List.of(SqlType.TEXT, SqlType.TEXT),
+                                            SqlType.BOOL)));
+            Expr call = new Expr.Call(callee, List.of(text, text));
+            assertThat(RequiredVersion.isMet(3, uses -> ExprVersions.addTree(call, uses)))
+                    .isEqualTo(oid == original);
         }
     }
 

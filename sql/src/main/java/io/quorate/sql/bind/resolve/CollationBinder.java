@@ -16,12 +16,17 @@ import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.ResolvedAggregate;
+import io.quorate.sql.function.SqlFunction;
+import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.collation.CollationFunction;
+import io.quorate.sql.function.collation.UnicodePatterns;
+import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -73,7 +78,7 @@ public final class CollationBinder {
         }
         CollationBinder binder = new CollationBinder(binding);
         binder.derivations.derive(written, bound.type());
-        return binder.lowered(written, bound);
+        return binder.lowered(written, binder.withUnicodeClasses(written, bound));
     }
 
     /// Arrays and polymorphic functions pass records on without the collations of their fields.
@@ -140,6 +145,80 @@ public final class CollationBinder {
                     window(call, window);
             default -> bound;
         };
+    }
+
+    /// Replaces a regular-expression call by its [variant][UnicodePatterns] under an ICU collation.
+    private Expr withUnicodeClasses(Expression written, Expr bound) {
+        boolean isCall =
+                switch (written) {
+                    case Expression.BinaryOperator _,
+                            Condition.Like _,
+                            Condition.QuantifiedArray _,
+                            Condition.QuantifiedQuery _ ->
+                            true;
+                    // An inlined function has become some other call.
+                    case Expression.FunctionCall call ->
+                            bound instanceof Expr.Call function
+                                    && function.callee().name().equals(call.name().last());
+                    default -> false;
+                };
+        if (!isCall) {
+            return bound;
+        }
+        Derivation input =
+                written instanceof Condition.QuantifiedQuery any
+                        ? binding.declaredType(any.left())
+                                .collation()
+                                .and(binding.declaredType(any.query()).collation())
+                        : derivations.input(written);
+        if (!input.isDetermined() || Collation.localeOf(input.collation()) == null) {
+            return bound;
+        }
+        return switch (bound) {
+            case Expr.Call call when mayUseClasses(call) ->
+                    new Expr.Call(unicodeVariant(call.callee()), call.children(), call.type());
+            case Expr.QuantifiedArray any ->
+                    new Expr.QuantifiedArray(
+                            unicodeVariant(any.operator()), any.all(), any.left(), any.array());
+            case Expr.Subquery any ->
+                    new Expr.Subquery(
+                            any.kind(),
+                            any.query(),
+                            any.comparisons().stream().map(this::unicodeVariant).toList(),
+                            any.left(),
+                            any.arguments(),
+                            any.type(),
+                            any.initPlan());
+            default -> bound;
+        };
+    }
+
+    /// A constant pattern without classes keeps the original call, which nodes of every release can run.
+    private static boolean mayUseClasses(Expr.Call call) {
+        List<Expr> arguments = call.children();
+        boolean hasOwnEscape = call.callee().name().equals("substring") && arguments.size() == 3;
+        return arguments.size() > 1
+                && (hasOwnEscape
+                        || !(arguments.get(1) instanceof Expr.Constant(String pattern, _))
+                        || CharClasses.mayAffect(pattern));
+    }
+
+    /// The callee itself if it has no variant.
+    private Callee unicodeVariant(Callee callee) {
+        Functions functions = binding.functions();
+        if (!(functions.byOid(callee.oid()) instanceof SqlFunction function)
+                || !UnicodePatterns.hasVariant(function)) {
+            return callee;
+        }
+        SqlOperator operator = callee.operator();
+        int oid = UnicodePatterns.variantOid(operator == null ? callee.oid() : operator.oid());
+        List<SqlType> types = callee.argumentTypes();
+        return operator == null
+                ? Callee.of(
+                        Objects.requireNonNull(functions.bound(oid, types, callee.resultType())))
+                : Callee.of(
+                        Objects.requireNonNull(
+                                functions.operators().bound(oid, types, callee.resultType())));
     }
 
     /// A cast to `record` keeps the collations of the fields.

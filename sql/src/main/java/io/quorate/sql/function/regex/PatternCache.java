@@ -1,6 +1,9 @@
 package io.quorate.sql.function.regex;
 
+import io.quorate.sql.function.Signature;
+import io.quorate.sql.regex.CharClasses;
 import io.quorate.sql.regex.Regex;
+import io.quorate.sql.type.collation.Collation;
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +22,15 @@ final class PatternCache {
     /// Kept only until the next collection: plans are cached, and do not count it.
     private volatile WeakReference<Map<Key, Regex>> recent = new WeakReference<>(null);
 
+    private final CharClasses classes;
+
+    PatternCache(Signature call) {
+        classes =
+                Collation.localeOf(call.collation()) == null
+                        ? CharClasses.DEFAULT
+                        : CharClasses.UNICODE;
+    }
+
     Regex of(String pattern, String flags) {
         Regex regex = last;
         if (regex != null && regex.isOf(pattern, flags)) {
@@ -32,7 +44,7 @@ final class PatternCache {
         Key key = new Key(pattern, flags);
         regex = known.get(key);
         if (regex == null) {
-            regex = Regex.compile(pattern, flags);
+            regex = Regex.compile(pattern, flags, classes);
             known.put(key, regex);
         }
         if (pattern.length() + flags.length() <= KEPT_LENGTH_MAX) {

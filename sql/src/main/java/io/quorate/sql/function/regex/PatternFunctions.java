@@ -62,7 +62,7 @@ public final class PatternFunctions {
         registry.binding(
                 name,
                 signature -> {
-                    PatternCache patterns = new PatternCache();
+                    PatternCache patterns = new PatternCache(signature);
                     return (c, a) -> patterns.of(textAt(a, 1), flags).isIn(textAt(a, 0)) == wanted;
                 });
     }
@@ -314,7 +314,7 @@ public final class PatternFunctions {
         registry.binding(
                 name,
                 signature -> {
-                    PatternCache patterns = new PatternCache();
+                    PatternCache patterns = new PatternCache(signature);
                     return (c, a) -> call.call(patterns, a);
                 });
     }

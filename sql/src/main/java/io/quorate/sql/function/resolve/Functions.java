@@ -14,6 +14,7 @@ import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.collation.CollationFunction;
+import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.function.resolve.Candidates.Candidate;
 import io.quorate.sql.type.CastContext;
@@ -127,7 +128,12 @@ public final class Functions {
             int oid, List<SqlType> argumentTypes, SqlType resultType) {
         CollationFunction hidden = CollationFunction.byOid(oid);
         Routine found =
-                hidden == null ? byOid.get(oid) : hidden.declared(argumentTypes, resultType);
+                hidden == null
+                        ? byOid.get(UnicodePatterns.originalOid(oid))
+                        : hidden.declared(argumentTypes, resultType);
+        if (UnicodePatterns.isVariant(oid) && found instanceof SqlFunction original) {
+            found = UnicodePatterns.variant(original);
+        }
         return found instanceof SqlFunction function && !function.variadic()
                 ? new ResolvedFunction(
                         function,

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.SqlOperator;
+import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Candidates.Candidate;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -69,7 +70,10 @@ public final class Operators {
     /// As [Functions#bound].
     public @Nullable ResolvedOperator bound(
             int oid, List<SqlType> argumentTypes, SqlType resultType) {
-        SqlOperator operator = byOid.get(oid);
+        SqlOperator operator = byOid.get(UnicodePatterns.originalOid(oid));
+        if (operator != null && UnicodePatterns.isVariant(oid)) {
+            operator = UnicodePatterns.variant(operator);
+        }
         return operator == null
                 ? null
                 : new ResolvedOperator(
