@@ -283,6 +283,11 @@ final class Views {
                     SqlType.RECORD.equals(old.type().element())
                             && element != null
                             && element.kind() == TypeKind.RECORD;
+            // They also gave ARRAY[…] no modifier, and CASE and COALESCE that of one branch.
+            refined |=
+                    now.type().equals(old.type().withTypmod(-1))
+                            || (now.type().isArray()
+                                    && old.type().equals(now.type().withTypmod(-1)));
             if (!old.type().equals(now.type()) && !refined) {
                 throw new QuorateException(
                         ErrorCode.INVALID_TABLE_DEFINITION,

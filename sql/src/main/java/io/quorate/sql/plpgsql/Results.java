@@ -9,6 +9,7 @@ import io.quorate.sql.plpgsql.syntax.Command;
 import io.quorate.sql.plpgsql.syntax.Header;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.encoding.TypmodCoercion;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,8 @@ final class Results {
     }
 
     /// A row of RETURN QUERY, whose columns have passed [#requireStructure].
-    void takeRow(List<OutputColumn> columns, @Nullable Object[] row) {
+    void takeRow(List<OutputColumn> columns, @Nullable Object[] given) {
+        @Nullable Object[] row = fitted(columns, given);
         if (type.domain() != 0) {
             activation.runner().checkDomain(row[0], type);
         }
@@ -83,7 +85,9 @@ final class Results {
             SqlType actual = given.get(i).type();
             SqlType wanted = expected.get(i).type();
             if (!actual.sameTypeAs(wanted)
-                    || (wanted.typmod() >= 0 && wanted.typmod() != actual.typmod())) {
+                    || (wanted.typmod() >= 0
+                            && actual.typmod() >= 0
+                            && wanted.typmod() != actual.typmod())) {
                 throw mismatch(message)
                         .withDetail(
                                 "Returned type %s does not match expected type %s in column %d."
@@ -150,10 +154,26 @@ final class Results {
         if (!valueType.type().fields().isEmpty() && valueType.type().equals(type.type())) {
             return value;
         }
-        requireStructure(Conversion.fieldsOf(record), type.fields(), mismatch);
-        @Nullable Object[] values = Conversion.valuesOf(record);
+        List<OutputColumn> fields = Conversion.fieldsOf(record);
+        requireStructure(fields, type.fields(), mismatch);
+        @Nullable Object[] values = fitted(fields, Conversion.valuesOf(record));
         checkFields(valueType.fields(), values);
         return Conversion.record(type.fields(), values);
+    }
+
+    /// Gives values without a length or scale that of their field, as an assignment does. PostgreSQL refuses them, but
+    /// released versions accept those of CASE and COALESCE.
+    private @Nullable Object[] fitted(List<OutputColumn> given, @Nullable Object[] values) {
+        @Nullable Object[] fitted = values;
+        for (int i = 0; i < (isRow() ? type.fields().size() : 1); i++) {
+            SqlType wanted = isRow() ? type.fields().get(i).type() : type.type();
+            Object field = values[i];
+            if (field != null && wanted.typmod() >= 0 && given.get(i).type().typmod() < 0) {
+                fitted = fitted == values ? values.clone() : fitted;
+                fitted[i] = TypmodCoercion.coerceToTypmod(wanted, field, false);
+            }
+        }
+        return fitted;
     }
 
     /// Checks the values of a returned row that go into a field of a domain that they are not of yet.

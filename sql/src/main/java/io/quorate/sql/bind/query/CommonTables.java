@@ -220,6 +220,13 @@ public final class CommonTables {
             throw Errors.unsupported(
                     "a clause after the UNION of a recursive query", query.position());
         }
+        if (changesElementLength(columns, step.columns())) {
+            // PostgreSQL refuses this. Older releases accepted a path that starts as ARRAY[name],
+            // since that had no length.
+            columns = columns.stream().map(CommonTables::withoutElementLength).toList();
+            itself = new CommonTableDefinition(binding.nextCommonTable(), name, columns);
+            step = queries.bind(union.right(), with(inside, List.of(itself)), false);
+        }
         Rel.Recursive rel =
                 new Rel.Recursive(
                         itself.id(),
@@ -233,6 +240,23 @@ public final class CommonTables {
                         binding.nextCommonTable(), name, united(columns, step.columns())),
                 ownTables.around(rel),
                 With.Materialization.MATERIALIZED);
+    }
+
+    private static boolean changesElementLength(List<OutputColumn> base, List<OutputColumn> step) {
+        return IntStream.range(0, Math.min(base.size(), step.size()))
+                .anyMatch(i -> {
+                    SqlType type = base.get(i).type();
+                    return type.isArray()
+                            && type.typmod() >= 0
+                            && type.typmod() != step.get(i).type().typmod();
+                });
+    }
+
+    private static OutputColumn withoutElementLength(OutputColumn column) {
+        return column.type().isArray()
+                ? OutputColumn.computed(column.name(), column.type().withTypmod(-1))
+                        .withDeclared(column.declared())
+                : column;
     }
 
     /// The recursive term was bound with the collations of the other one.

@@ -106,8 +106,11 @@ final class CompoundBinder {
                 .placed(new Expr.PendingGrouping(arguments), expressions.place(), position);
     }
 
+    /// The type of values that have been brought to a common one. Each may still have a modifier of its own.
     private static SqlType typeOf(List<Expr> children) {
-        return children.getFirst().type();
+        SqlType first = children.getFirst().type();
+        return first.withTypmod(
+                CommonType.typmod(children.stream().map(Expr::type).toList(), first));
     }
 
     private List<Expr> common(List<Expression> parts, String context) {
@@ -224,7 +227,7 @@ final class CompoundBinder {
                     "could not find array type for data type " + element.format(),
                     array.position());
         }
-        return new Expr.ArrayOf(elements, type.withTypmod(-1));
+        return new Expr.ArrayOf(elements, type);
     }
 
     private Expr arrayQuery(Compound.ArrayQuery query) {
@@ -238,8 +241,7 @@ final class CompoundBinder {
                 binding.declaredType(query.query())
                         .withoutStructure(element, binding.context().schema()));
         new Domains(binding).declareArray(query, List.of(query.query()));
-        SqlType plain = element.withTypmod(-1);
-        SqlType type = plain.kind() == TypeKind.ARRAY ? plain : SqlType.arrayOf(plain);
+        SqlType type = element.kind() == TypeKind.ARRAY ? element : SqlType.arrayOf(element);
         if (type == null) {
             throw Errors.error(
                     ErrorCode.UNDEFINED_OBJECT,

@@ -327,13 +327,31 @@ final class ConditionBinder {
                 .quantified(query, expressions, kind, operator.symbol(), left, position);
     }
 
+    /// The type of the elements of an untyped array after ANY or ALL: what the operator takes on its right.
+    private SqlType untypedElement(Condition.QuantifiedArray quantified, Expr left) {
+        if (Coercer.isUnknown(left)) {
+            return SqlType.TEXT;
+        }
+        List<SqlType> taken =
+                operators
+                        .resolve(
+                                quantified.operator().symbol(),
+                                left.type(),
+                                SqlType.UNKNOWN,
+                                quantified.position())
+                        .argumentTypes();
+        // A type that borrows another's operator keeps its own input syntax, as `regclass` does
+        // with names.
+        return taken.getFirst().sameTypeAs(taken.getLast()) ? left.type() : taken.getLast();
+    }
+
     private Expr quantifiedArray(Condition.QuantifiedArray quantified) {
         int position = quantified.position();
         operators.checkSchema(quantified.operator());
         Expr left = expressions.bind(quantified.left());
         Expr array = expressions.bind(quantified.array());
         if (Coercer.isUnknown(array)) {
-            SqlType element = Coercer.isUnknown(left) ? SqlType.TEXT : left.type();
+            SqlType element = untypedElement(quantified, left);
             SqlType arrayType = SqlType.arrayOf(element.withTypmod(-1));
             if (arrayType != null) {
                 array = coercer.to(array, arrayType, CastContext.IMPLICIT, position);

@@ -136,7 +136,16 @@ final class FunctionTableBinder {
                                 .map(column -> column.expr().type())
                                 .toList()
                                 .equals(result.fields().stream().map(SqlType.Field::type).toList());
-        return complete ? item.withNames(List.of(table.withRowType(result)), item.columns()) : item;
+        // Column aliases rename the fields of an anonymous record.
+        boolean isRenamed =
+                result.sameTypeAs(SqlType.RECORD)
+                        && !table.row().stream()
+                                .map(Scope.Column::name)
+                                .toList()
+                                .equals(result.fields().stream().map(SqlType.Field::name).toList());
+        return complete && !isRenamed
+                ? item.withNames(List.of(table.withRowType(result)), item.columns())
+                : item;
     }
 
     private static Expression written(TableExpression.TableFunction function) {

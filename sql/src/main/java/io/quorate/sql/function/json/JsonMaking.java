@@ -199,7 +199,7 @@ public final class JsonMaking {
     /// Whether an array of them has its elements on lines of their own.
     static boolean isLong(SqlType type) {
         return switch (type.kind()) {
-            case ARRAY, RECORD -> true;
+            case ARRAY, VECTOR, RECORD -> true;
             default -> false;
         };
     }

@@ -42,7 +42,7 @@ record ToJson(SessionFormat format) {
             }
             case JSON -> JsonValues.parse((String) value);
             case JSONB -> (Json) value;
-            case ARRAY -> elements((SqlArray) value, 0, 0);
+            case ARRAY, VECTOR -> elements((SqlArray) value, 0, 0);
             case RECORD -> members((List<?>) value);
             default -> new Json.Text(text(type, value));
         };
@@ -110,7 +110,7 @@ record ToJson(SessionFormat format) {
                 }
             }
             case JSON, JSONB -> out.append(TypeText.encode(type, value, format));
-            case ARRAY -> appendElements((SqlArray) value, 0, 0, separator, out);
+            case ARRAY, VECTOR -> appendElements((SqlArray) value, 0, 0, separator, out);
             case RECORD -> appendMembers((List<?>) value, separator, out);
             default -> JsonFormat.quote(text(type, value), out);
         }
@@ -148,7 +148,7 @@ record ToJson(SessionFormat format) {
     String key(SqlType type, Object value) {
         boolean scalar =
                 switch (type.kind()) {
-                    case ARRAY, RECORD, JSON, JSONB -> false;
+                    case ARRAY, VECTOR, RECORD, JSON, JSONB -> false;
                     default -> !(value instanceof Hstore);
                 };
         if (!scalar) {

@@ -103,12 +103,15 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         List<String> parts = parts(name);
         String namespace = parts.size() < 2 ? null : parts.get(parts.size() - 2);
         List<RoutineDescriptor> own = schema().findRoutines(namespace, parts.getLast(), searchPath);
+        boolean mayBeBuiltIn = RoutineNames.mayBeBuiltIn(parts, schema());
         if (own.isEmpty()) {
-            return routines.oid(parts.getLast());
+            return mayBeBuiltIn ? routines.oid(parts.getLast()) : null;
         }
         boolean isAlone =
                 own.stream().allMatch(each -> each.inputTypes().equals(own.getFirst().inputTypes()))
-                        && (namespace != null || !routines.exists(parts.getLast()));
+                        && (namespace != null
+                                || !mayBeBuiltIn
+                                || !routines.exists(parts.getLast()));
         return isAlone ? (Long) own.getFirst().oid() : null;
     }
 

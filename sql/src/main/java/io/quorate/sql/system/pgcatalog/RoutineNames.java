@@ -2,6 +2,7 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.bind.routine.RoutineLookup;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
@@ -86,6 +87,20 @@ public final class RoutineNames {
         return functions.exists(name);
     }
 
+    /// Whether a name can mean a built-in function: its schema is the function's, and its extension is installed.
+    static boolean mayBeBuiltIn(List<String> name, Schema schema) {
+        AvailableExtension extension = AvailableExtension.neededBy(name);
+        if (name.size() == 1) {
+            return extension == null || AvailableExtension.providing(name, schema) != null;
+        }
+        String namespace = name.get(name.size() - 2);
+        return extension != null
+                ? extension.isIn(namespace, schema)
+                : namespace.equals(Schema.PG_CATALOG)
+                        || (namespace.equals("information_schema")
+                                && name.getLast().startsWith("_pg_"));
+    }
+
     /// The routine, built in or a user's, that has exactly this signature.
     @Nullable Long oid(RoutineCommand.Signature signature, Schema schema, List<String> searchPath) {
         RoutineLookup lookup =
@@ -99,7 +114,8 @@ public final class RoutineNames {
             types.add(internal != null ? internal : lookup.typeOid(parameter.type()));
         }
         Routine builtIn = lookup.builtIn(signature.name(), types);
-        if (builtIn != null) {
+        boolean mayBeBuiltIn = mayBeBuiltIn(signature.name().parts(), schema);
+        if (mayBeBuiltIn && builtIn != null) {
             return (long) builtIn.oid();
         }
         for (RoutineDescriptor routine : lookup.named(signature.name())) {
@@ -109,7 +125,7 @@ public final class RoutineNames {
         }
         SupportFunction function =
                 support.get(supportOids.getOrDefault(signature.name().last(), 0L));
-        return function != null && function.arguments().equals(types)
+        return mayBeBuiltIn && function != null && function.arguments().equals(types)
                 ? (Long) function.oid()
                 : null;
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class NumberText {
     private static final Pattern DECIMAL =
             Pattern.compile("[+-]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][+-]?[0-9]++)?");
+    private static final Pattern FLOAT_NAN = Pattern.compile("(?i)[+-]?nan(\\(\\w*+\\))?");
     private static final long OID_MAX = 0xffff_ffffL;
 
     private NumberText() {}
@@ -90,7 +91,7 @@ public final class NumberText {
 
     public static double parseFloat8(String text) {
         String number = stripBlanks(text);
-        Double special = specialOf(number);
+        Double special = specialFloatOf(number);
         if (special != null) {
             return special;
         }
@@ -106,7 +107,7 @@ public final class NumberText {
 
     public static float parseFloat4(String text) {
         String number = stripBlanks(text);
-        Double special = specialOf(number);
+        Double special = specialFloatOf(number);
         if (special != null) {
             return special.floatValue();
         }
@@ -135,6 +136,12 @@ public final class NumberText {
 
     public static boolean isBlank(char c) {
         return c == ' ' || c >= '\t' && c <= '\r';
+    }
+
+    /// A float's NaN may have a sign and a payload, as C's `printf` writes it.
+    private static @Nullable Double specialFloatOf(String text) {
+        boolean mayBeNan = !text.isEmpty() && !Character.isDigit(text.charAt(text.length() - 1));
+        return specialOf(mayBeNan && FLOAT_NAN.matcher(text).matches() ? "nan" : text);
     }
 
     /// NaN and the infinities in any case, or null.
