@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.backfill;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Renumbering;
@@ -17,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the `reg…` values in copied tables, whose rows were copied as bytes and still have the oids of the source.
@@ -34,6 +36,9 @@ public final class StoredOids {
                     SqlType.REGPROCEDURE.oid(),
                     SqlType.REGROLE.oid(),
                     SqlType.REGTYPE.oid());
+
+    /// The SQLSTATE classes of bad values, missing objects and RAISE.
+    private static final Set<String> EXPRESSION_ERRORS = Set.of("22", "3F", "42", "P0");
 
     private final Mapping mapping;
     private final DdlSession session;
@@ -98,26 +103,42 @@ public final class StoredOids {
                 });
         dangling.forEach(
                 column -> warn(column, table, "has OIDs of objects that do not exist here"));
-        // Such an expression may fail for a missing object, and the rows matter more than their
-        // oids.
-        boolean mayFail = dangling.stream().anyMatch(column -> isInIndexExpression(column, table));
+
         for (ColumnDescriptor column : List.copyOf(changed)) {
-            if (mayFail || isInPartitionKey(column, table)) {
-                warn(column, table, "keeps its OIDs, although their objects have new ones");
+            if (isInPartitionKey(column, table)) {
+                warn(column, table, "keeps its old OIDs, since it is in a partition key");
                 changed.remove(column);
             }
         }
         if (!changed.isEmpty()) {
-            TableRewrites.changeValues(
-                    table,
-                    row -> {
-                        for (ColumnDescriptor column : changed) {
-                            int position = table.positionOf(column.id());
-                            row[position] = translated(column.type(), row[position], mapping);
-                        }
-                    },
-                    session);
+            rewrite(table, changed);
         }
+    }
+
+    /// The rows matter more than their oids, so they stay as they are if their index entries cannot be computed.
+    private void rewrite(TableDescriptor table, Set<ColumnDescriptor> columns) {
+        Consumer<@Nullable Object[]> translate =
+                row -> {
+                    for (ColumnDescriptor column : columns) {
+                        int position = table.positionOf(column.id());
+                        row[position] = translated(column.type(), row[position], mapping);
+                    }
+                };
+        try {
+            if (table.columns().stream().anyMatch(ColumnDescriptor::isHidden)) {
+                Backfill.forEachRow(
+                        table, session.changes(), translate.andThen(session.hiddenColumns(table)));
+            }
+        } catch (QuorateException error) {
+            if (!EXPRESSION_ERRORS.contains(error.sqlState().substring(0, 2))) {
+                throw error;
+            }
+            String problem =
+                    "keeps its old OIDs, since an index expression fails: " + error.message();
+            columns.forEach(column -> warn(column, table, problem));
+            return;
+        }
+        TableRewrites.changeValues(table, translate, session);
     }
 
     private static boolean holdsOids(SqlType type) {
@@ -151,13 +172,6 @@ public final class StoredOids {
                     .toList();
         }
         return value;
-    }
-
-    private static boolean isInIndexExpression(ColumnDescriptor column, TableDescriptor table) {
-        return table.columns().stream()
-                .filter(ColumnDescriptor::isHidden)
-                .map(ColumnDescriptor::defaultSql)
-                .anyMatch(sql -> sql != null && StoredExpressions.namesColumn(sql, column.name()));
     }
 
     /// New values could belong to other partitions.

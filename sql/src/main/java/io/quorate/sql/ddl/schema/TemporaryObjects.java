@@ -112,17 +112,19 @@ public final class TemporaryObjects {
     }
 
     /// Runs work as if the session were connected to another database, so that it can evaluate the definitions there.
+    /// Its temporary objects are hidden meanwhile.
     ///
     /// @param other one that the session's transaction has created
     public void inDatabase(long other, Runnable work) {
         long own = database;
+        State hidden = current;
         database = other;
-        picture = null;
+        current = NOTHING;
         try {
             work.run();
         } finally {
             database = own;
-            picture = null;
+            current = hidden;
         }
     }
 

@@ -34,6 +34,13 @@ class PartialRestoreTest {
             CREATE TABLE parted (rel regclass) PARTITION BY LIST (rel)
             CREATE TABLE parted_all PARTITION OF parted DEFAULT
             INSERT INTO parted VALUES ('page')
+            CREATE TABLE step AS SELECT 1 AS n
+            CREATE FUNCTION stepped(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 + n FROM step'
+            CREATE INDEX ON link (stepped(num_nulls(rel)))
+            CREATE TABLE s.hidden AS SELECT 1 AS n, 'page'::regclass AS rel
+            SET LOCAL search_path = s
+            CREATE FUNCTION on_path(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 FROM hidden'
+            CREATE INDEX ON hidden (on_path(n))
             """;
 
     @TempDir private Path directory = Path.of("");
@@ -56,9 +63,12 @@ class PartialRestoreTest {
                 source.sql("BEGIN; " + NAMED + "; " + NAMING.replace("\n", "; ") + "COMMIT");
                 source.backup(directory, false, Duration.ZERO);
                 source.restorePart(directory, null, new Selection(FIRST, null, "copy", null));
-                source.sql("CREATE DATABASE made TEMPLATE copy");
+                source.sql(
+                        "CREATE TEMP TABLE step AS SELECT 9 AS n; CREATE DATABASE made TEMPLATE copy");
                 assertNamesAreKept(source, "copy");
                 assertNamesAreKept(source, "made");
+                assertThat(source.sql(0, "made", "ADMIN CHECK TABLE link; SELECT n FROM s.hidden"))
+                        .containsExactly("1");
                 assertThat(
                                 source.sql(
                                         0,
