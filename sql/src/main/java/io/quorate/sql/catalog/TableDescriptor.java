@@ -83,6 +83,7 @@ public record TableDescriptor(
                 || (!planned.inheritance.isPartition()
                         && planned.partitioning == null
                         && columns.containsAll(planned.columns)
+                        && foreignKeys.containsAll(planned.foreignKeys)
                         && validIndexes().containsAll(planned.validIndexes()));
     }
 

@@ -342,6 +342,11 @@ public final class DdlExecutor {
         if (statement.only() && original instanceof TableDescriptor table) {
             statement.actions().forEach(action -> OnlyClause.check(action, table, session));
         }
+        if (statement.actions().size() > 1
+                && original instanceof TableDescriptor table
+                && statement.actions().stream().anyMatch(DdlExecutor::mayUpgradeLock)) {
+            session.changes().takeOver(List.of(table));
+        }
         AlterPasses passes =
                 new AlterPasses(
                         statement,
@@ -406,6 +411,23 @@ public final class DdlExecutor {
                 return;
             }
         }
+    }
+
+    /// Whether a subcommand needs the strongest lock, and may run after one that takes a weaker one. Such an upgrade could
+    /// deadlock, so the statement takes that lock first.
+    private static boolean mayUpgradeLock(AlterAction action) {
+        return switch (action) {
+            case AlterAction.AddConstraint add ->
+                    !(add.constraint() instanceof Constraint.ForeignKey);
+            case AlterAction.SetDefault _,
+                    AlterAction.AddIdentity _,
+                    AlterAction.SetIdentity _,
+                    AlterAction.AlterConstraint _,
+                    AlterAction.SetRowSecurity _,
+                    AlterAction.SetReplicaIdentity _ ->
+                    true;
+            default -> false;
+        };
     }
 
     /// See [Parentage#detachConcurrently].

@@ -172,7 +172,7 @@ public final class TriggerChanges {
                     relation == null ? shown : "trigger \"" + name.last() + "\" for " + shown);
             return;
         }
-        TableDescriptor table = store.takeOver(ownedTable(tableName, name.last()));
+        TableDescriptor table = store.takeOverExclusively(ownedTable(tableName, name.last()));
         TriggerDescriptor trigger = require(name.last(), table);
         if (trigger.isClone()) {
             String origin =
@@ -205,7 +205,8 @@ public final class TriggerChanges {
     }
 
     public void rename(ObjectStatement.RenameTrigger rename) {
-        TableDescriptor table = store.takeOver(ownedTable(rename.table(), rename.name().text()));
+        TableDescriptor table =
+                store.takeOverExclusively(ownedTable(rename.table(), rename.name().text()));
         TriggerDescriptor trigger = require(rename.name().text(), table);
         if (trigger.isClone()) {
             throw new QuorateException(

@@ -33,6 +33,12 @@ public final class TriggerStore {
         return current(table);
     }
 
+    /// As [#takeOver], in the stronger mode in which PostgreSQL drops and renames a trigger.
+    TableDescriptor takeOverExclusively(TableDescriptor table) {
+        changes.takeOver(Hierarchy.withPartitions(table, changes.known()));
+        return current(table);
+    }
+
     TableDescriptor current(TableDescriptor table) {
         return Check.present(tableOf(changes.known().relation(table.oid())), "it is locked");
     }
