@@ -19,6 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -169,6 +171,14 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             }
         }
         return true;
+    }
+
+    public void forEachTableLock(BiConsumer<Long, TableLockMode> action) {
+        for (Key key : holds.keySet()) {
+            if (key.tag() instanceof LockTag.Relation(long table)) {
+                action.accept(table, key.mode());
+            }
+        }
     }
 
     public boolean holdsAdvisoryLocks() {
@@ -385,6 +395,19 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             later.clear();
             ended.forEach(hold -> hold.isInTransaction = false);
             releaseUnused(ended);
+        }
+    }
+
+    /// Releases some of the transaction's table locks taken since the mark. No later mark may be in use.
+    public void releaseSince(int mark, BiPredicate<Long, TableLockMode> isUnused) {
+        for (int i = ofTransaction.size() - 1; i >= mark; i--) {
+            Hold hold = ofTransaction.get(i);
+            if (hold.claim.tag() instanceof LockTag.Relation(long table)
+                    && isUnused.test(table, hold.claim.mode())) {
+                ofTransaction.remove(i);
+                hold.isInTransaction = false;
+                releaseUnused(List.of(hold));
+            }
         }
     }
 

@@ -9,9 +9,11 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.NestedTables;
+import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.Meter;
@@ -48,8 +50,10 @@ import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +89,9 @@ final class DelegateRun {
     /// The statements that have run in this request, whose choice of plans is ahead of the gateway's.
     private final List<StatementHandle> continued = new ArrayList<>(1);
 
+    /// The table locks of the statements that succeeded; null unless the reply reports them.
+    private final @Nullable Set<Lock> tableLocks;
+
     private LeafTransactions.@Nullable Leaf leaf;
     private LeafTransactions.@Nullable Whole whole;
     private int rowBytesLeft;
@@ -104,6 +111,10 @@ final class DelegateRun {
         this.leaders = leaders;
         this.delegate = delegate;
         this.request = request;
+        tableLocks =
+                request.scope() instanceof InLeaf && ClusterFeature.LEAF_TABLE_LOCKS.isActive(env)
+                        ? new LinkedHashSet<>()
+                        : null;
         clock = env.clock();
         node = env.node();
         parts = delegate.parts();
@@ -269,6 +280,11 @@ final class DelegateRun {
                 leaf == null ? ByteSlice.EMPTY : transactions.deferred().encodeSince(earlierChecks);
         requireCovered(call, parts.session().nestedTables().end(), checks);
         ByteSlice changes = leaf == null ? ByteSlice.EMPTY : transactions.captured().takeEncoded();
+        if (tableLocks != null) {
+            transactions
+                    .locks()
+                    .forEachTableLock((table, mode) -> tableLocks.add(new Lock(table, mode)));
+        }
         rowBytesLeft -= rows.length() + checks.length() + changes.length();
         return new Result(
                 affectedRows,
@@ -382,6 +398,7 @@ final class DelegateRun {
                 List.copyOf(used),
                 hiddenRows == request.hiddenRows() ? 0 : hiddenRows,
                 timestamp,
-                isMisplaced);
+                isMisplaced,
+                tableLocks == null ? null : List.copyOf(tableLocks));
     }
 }

@@ -4,13 +4,18 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Statements that are forwarded together, with their table locks and schema pins.
@@ -25,6 +30,9 @@ final class Batch {
 
     /// For each statement, the table locks and pins before it.
     private final List<Mark> marks = new ArrayList<>(1);
+
+    /// The table locks that the statements took where they ran; null if some node did not tell.
+    private @Nullable Set<NestedTables.Lock> used = new HashSet<>();
 
     private long bytes;
 
@@ -114,6 +122,36 @@ final class Batch {
         if (count < statements.size()) {
             restore(marks.get(count));
             statements.subList(count, statements.size()).clear();
+        }
+    }
+
+    /// The transaction has adopted the leaf of this reply.
+    void noteAdopted(ForwardReply reply) {
+        List<NestedTables.Lock> locks = reply.tableLocks();
+        if (locks == null) {
+            used = null;
+        } else if (used != null) {
+            used.addAll(locks);
+        }
+    }
+
+    /// Once the statements have run: drops the locks and pins for the checks and actions that they did not cause.
+    void releaseUnused() {
+        Set<NestedTables.Lock> needed = used;
+        if (needed == null || statements.isEmpty()) {
+            return;
+        }
+        SessionLocks locks = transactions.locks();
+        int held = locks.mark();
+        locks.releaseSince(
+                marks.getFirst().locks(),
+                (table, mode) -> !needed.contains(new NestedTables.Lock(table, mode)));
+        if (locks.mark() < held) {
+            Map<Long, Integer> written = new TreeMap<>(transactions.guard().markWritten());
+            written.keySet()
+                    .removeIf(table ->
+                            !locks.holds(LockTag.relation(table), TableLockMode.ROW_EXCLUSIVE));
+            transactions.guard().restoreWritten(written);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param hiddenRows the next number for a row without a primary key; 0 if they numbered none
 /// @param timestamp of a leaf, the last that its node drew; of a whole transaction, a spare one; zero for none
 /// @param isMisplaced whether the node does not lead the tables
+/// @param tableLocks those that the statements of a leaf took; null if its root is to keep all that it took for them
 public record ForwardReply(
         List<Result> results,
         Ending ending,
@@ -27,11 +29,20 @@ public record ForwardReply(
         List<Values> used,
         int hiddenRows,
         Timestamp timestamp,
-        boolean isMisplaced) {
+        boolean isMisplaced,
+        @Nullable List<Lock> tableLocks) {
     /// Nothing has happened.
     public static ForwardReply refusing(ForwardRequest request, Ending ending) {
         return new ForwardReply(
-                List.of(), ending, null, request.sequences(), List.of(), 0, Timestamp.ZERO, false);
+                List.of(),
+                ending,
+                null,
+                request.sequences(),
+                List.of(),
+                0,
+                Timestamp.ZERO,
+                false,
+                null);
     }
 
     /// The sequence values that the session has if it runs all statements again.

@@ -37,6 +37,7 @@ public final class ForwardWire {
             new Network.Service<>("forward", new Requests(), new Replies());
 
     private static final int VERSION = 1;
+    private static final int REPLY_WITH_LOCKS_VERSION = 2;
     private static final List<TableLockMode> MODES = List.of(TableLockMode.values());
 
     private ForwardWire() {}
@@ -102,7 +103,7 @@ public final class ForwardWire {
 
         @Override
         public ForwardRequest read(ByteReader in) {
-            expectVersion(in);
+            getVersion(in, VERSION);
             return new ForwardRequest(
                     in.getBytes(),
                     in.getVarLong(),
@@ -142,7 +143,8 @@ public final class ForwardWire {
 
         @Override
         public void write(ForwardReply reply, ByteWriter out) {
-            out.putByte(VERSION);
+            List<NestedTables.Lock> locks = reply.tableLocks();
+            out.putByte(locks == null ? VERSION : REPLY_WITH_LOCKS_VERSION);
             putList(reply.results(), out, result -> putResult(result, out));
             out.putByte(ENDINGS.indexOf(reply.ending()));
             ByteSlice delta = reply.delta();
@@ -155,6 +157,9 @@ public final class ForwardWire {
             out.putVarInt(reply.hiddenRows());
             out.putLong(reply.timestamp().value());
             out.putBoolean(reply.isMisplaced());
+            if (locks != null) {
+                putLocks(locks, out);
+            }
         }
 
         private static void putResult(Result result, ByteWriter out) {
@@ -175,7 +180,7 @@ public final class ForwardWire {
 
         @Override
         public ForwardReply read(ByteReader in) {
-            expectVersion(in);
+            int version = getVersion(in, REPLY_WITH_LOCKS_VERSION);
             return new ForwardReply(
                     getList(in, () -> getResult(in)),
                     getEnding(in),
@@ -184,7 +189,8 @@ public final class ForwardWire {
                     getValues(in),
                     in.getVarInt(),
                     new Timestamp(in.getLong()),
-                    in.getBoolean());
+                    in.getBoolean(),
+                    version == VERSION ? null : getLocks(in));
         }
 
         private static Result getResult(ByteReader in) {
@@ -217,14 +223,22 @@ public final class ForwardWire {
             out.putBoolean(nested.locksOnDemand());
             putList(nested.changed(), out, out::putVarLong);
             putList(nested.scanned(), out, out::putVarLong);
-            putList(
-                    nested.locks(),
-                    out,
-                    lock -> {
-                        out.putVarLong(lock.table());
-                        out.putByte(MODES.indexOf(lock.mode()));
-                    });
+            putLocks(nested.locks(), out);
         }
+    }
+
+    private static void putLocks(List<NestedTables.Lock> locks, ByteWriter out) {
+        putList(
+                locks,
+                out,
+                lock -> {
+                    out.putVarLong(lock.table());
+                    out.putByte(MODES.indexOf(lock.mode()));
+                });
+    }
+
+    private static List<NestedTables.Lock> getLocks(ByteReader in) {
+        return getList(in, () -> new NestedTables.Lock(in.getVarLong(), getMode(in)));
     }
 
     private static NestedTables getNested(ByteReader in) {
@@ -237,7 +251,7 @@ public final class ForwardWire {
                 in.getBoolean(),
                 getList(in, in::getVarLong),
                 getList(in, in::getVarLong),
-                getList(in, () -> new NestedTables.Lock(in.getVarLong(), getMode(in))));
+                getLocks(in));
     }
 
     private static TableLockMode getMode(ByteReader in) {
@@ -310,10 +324,11 @@ public final class ForwardWire {
         return items;
     }
 
-    private static void expectVersion(ByteReader in) {
+    private static int getVersion(ByteReader in, int newest) {
         int version = in.getByte();
-        if (version != VERSION) {
+        if (version < VERSION || version > newest) {
             throw new CorruptBytes("a forwarded statement of version " + version);
         }
+        return version;
     }
 }

@@ -289,7 +289,7 @@ public final class Forwarder implements TransactionListener {
                 STATEMENTS_MAX,
                 next -> there.equals(node.leaders().of(next, schema)),
                 schema);
-        return keep(batch, leaves.runOn(leader, batch.statements(), schema, explain));
+        return keep(batch, leaves.runOn(leader, batch, schema, explain));
     }
 
     private @Nullable ForwardedResult runAtOnce(
@@ -316,9 +316,7 @@ public final class Forwarder implements TransactionListener {
             result =
                     keep(
                             batch,
-                            drawn.isEmpty()
-                                    ? List.of()
-                                    : leaves.runAtOnce(batch.statements(), drawn, schema));
+                            drawn.isEmpty() ? List.of() : leaves.runAtOnce(batch, drawn, schema));
         }
         if (result == null) {
             lastPlan = plan;
@@ -451,6 +449,7 @@ public final class Forwarder implements TransactionListener {
             nextPause = Math.min(2 * nextPause, PAUSE_MAX);
         }
         batch.keepFirst(results.size());
+        batch.releaseUnused();
         return results.isEmpty() ? null : results.getFirst();
     }
 

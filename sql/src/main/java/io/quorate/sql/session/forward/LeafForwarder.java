@@ -65,10 +65,8 @@ final class LeafForwarder {
 
     /// One after the other, in one leaf on the node that leads their tables.
     List<ForwardedResult> runOn(
-            NodeId target,
-            List<Candidate> statements,
-            Schema schema,
-            PlanReport.@Nullable Format explain) {
+            NodeId target, Batch batch, Schema schema, PlanReport.@Nullable Format explain) {
+        List<Candidate> statements = batch.statements();
         Transaction root = transactions.forLeaves(schema);
         try (Fork fork = node.leaves().fork(root, rangesOf(statements, schema), false)) {
             ForwardRequest request =
@@ -90,7 +88,7 @@ final class LeafForwarder {
                 node.count(0, true);
                 return List.of();
             }
-            if (!adopt(fork, reply, schema)) {
+            if (!adopt(fork, reply, batch, schema)) {
                 sequences.continueFrom(new SequenceState(Map.of(), 0, reply.allDrawn()), schema);
                 statements
                         .getFirst()
@@ -143,8 +141,8 @@ final class LeafForwarder {
     /// and are adopted in order until one depends on an earlier one.
     ///
     /// @param drawn for each the sequence values that it may use
-    List<ForwardedResult> runAtOnce(
-            List<Candidate> statements, List<List<Values>> drawn, Schema schema) {
+    List<ForwardedResult> runAtOnce(Batch batch, List<List<Values>> drawn, Schema schema) {
+        List<Candidate> statements = batch.statements();
         List<ForwardedResult> results = new ArrayList<>();
         try (Fork fork =
                 node.leaves()
@@ -173,7 +171,8 @@ final class LeafForwarder {
                 for (ForwardReply reply : replies) {
                     Candidate statement = statements.get(results.size());
                     // With a value left over, the later ones would have other values than in order.
-                    if (!reply.sequences().drawn().isEmpty() || !adopt(fork, reply, schema)) {
+                    if (!reply.sequences().drawn().isEmpty()
+                            || !adopt(fork, reply, batch, schema)) {
                         statement.noteReturned(reply.ending());
                         break;
                     }
@@ -233,7 +232,7 @@ final class LeafForwarder {
         return statement.resultOf(result, ranOn);
     }
 
-    private boolean adopt(Fork fork, ForwardReply reply, Schema schema) {
+    private boolean adopt(Fork fork, ForwardReply reply, Batch batch, Schema schema) {
         ByteSlice delta = reply.delta();
         if (delta == null) {
             return false;
@@ -246,6 +245,7 @@ final class LeafForwarder {
         if (!fork.adopt(delta, encoded -> new ForwardedDuplicate(encoded, schema, format))) {
             return false;
         }
+        batch.noteAdopted(reply);
         transactions.adoptedLeaf(schema);
         transactions.skipHiddenRowsTo(reply.hiddenRows());
         return true;
