@@ -104,6 +104,10 @@ CREATE FUNCTION feeling_like(mood DEFAULT 'ok', VARIADIC "Not" bigint[] DEFAULT 
     LANGUAGE sql AS $$ SELECT * FROM customer WHERE feeling = $1 AND id <> ALL ("Not") $$;
 CREATE FUNCTION tickets(n int) RETURNS TABLE (number bigint, state mood) BEGIN ATOMIC SELECT currval('ticket') + id, 'ok'::mood FROM customer LIMIT n; END;
 CREATE PROCEDURE rename_customer(who bigint, INOUT called text) BEGIN ATOMIC UPDATE customer SET name = lower(called) WHERE id = who RETURNING name; END;
+CREATE TABLE word_count (word text CONSTRAINT word_key PRIMARY KEY, n int);
+CREATE PROCEDURE count_word(w text) BEGIN ATOMIC INSERT INTO word_count VALUES (w, 1) ON CONFLICT (word) DO UPDATE SET n = word_count.n + excluded.n; END;
+CREATE PROCEDURE note_word(w text) BEGIN ATOMIC INSERT INTO word_count VALUES (w) ON CONFLICT ON CONSTRAINT word_key DO NOTHING; END;
+ALTER TABLE word_count RENAME n TO w;
 CREATE FUNCTION longer(text, text) RETURNS text STRICT LANGUAGE sql AS 'SELECT CASE WHEN length($2) > length($1) THEN $2 ELSE $1 END';
 CREATE AGGREGATE longest(text) (SFUNC = longer, STYPE = text, FINALFUNC = upper, INITCOND = '');
 CREATE TABLE price (net numeric CHECK (sales.taxed(net) < 100), gross numeric DEFAULT sales.taxed(1, rate => 0.5));

@@ -53,6 +53,7 @@ public enum ClusterFeature {
     KEY_CHECKS_ON_BLOCKED_TABLES(4, "a check of a foreign key during an index build"),
     UNICODE_CLASSES(4, "a character class under an ICU collation"),
     LEAF_TABLE_LOCKS(4, "a list of a forwarded statement's table locks"),
+    BOUND_BODIES(4, "a routine with a bound body"),
     ;
 
     private final int since;

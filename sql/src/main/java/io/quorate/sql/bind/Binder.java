@@ -143,6 +143,16 @@ public final class Binder {
         return bindWhole(statement, binding);
     }
 
+    /// A statement of a routine's bound body.
+    ///
+    /// @param tree of the stored text
+    public Bound bindBody(
+            StoredQuery stored, Statement tree, BindContext context, ParameterTypes parameters) {
+        return BodyBinder.bind(
+                tree,
+                new Binding(functions, context, parameters, OpenLiterals.none()).ofBody(stored));
+    }
+
     static Bound bindWhole(Statement statement, Binding binding) {
         binding.allowChangesIn(
                 withOf(statement),

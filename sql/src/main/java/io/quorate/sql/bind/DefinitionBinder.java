@@ -3,7 +3,6 @@ package io.quorate.sql.bind;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.CollatedValue;
@@ -32,31 +31,24 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.resolve.Functions;
-import io.quorate.sql.nested.Variables;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.print.AstPrinter;
-import io.quorate.sql.stored.BoundBodies;
 import io.quorate.sql.stored.BoundSqlWriter;
 import io.quorate.sql.stored.DefinitionVersions;
 import io.quorate.sql.stored.Deparser;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.ImplicitCasts;
 import io.quorate.sql.stored.Normalizer;
 import io.quorate.sql.stored.PolicyConditions;
 import io.quorate.sql.stored.Resolution;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -234,36 +226,9 @@ public final class DefinitionBinder {
         return new BoundView(stored, query(stored).columns());
     }
 
-    /// A statement of a routine as it is stored, and what it depends on.
-    public record BoundBody(String text, Set<Dependencies.Target> targets) {}
-
-    /// @param statement a query or a change of rows in a `RETURN` or `BEGIN ATOMIC` body
-    public BoundBody body(Statement statement, Variables parameters) {
-        Resolution resolution = new Resolution();
-        Binding binding =
-                new Binding(
-                        functions,
-                        context,
-                        ParameterTypes.of(parameters, new ArrayList<>()),
-                        OpenLiterals.none());
-        binding.recordIn(resolution);
-        RequiredPrivileges needed = Binder.bindWhole(statement, binding).privileges();
-        DefinitionVersions.check(statement, resolution, clusterVersion);
-        BoundBodies.Stored stored =
-                BoundBodies.write(statement, resolution, context.schema(), context.searchPath());
-        Set<Dependencies.Target> targets =
-                new LinkedHashSet<>(Dependencies.ofStatement(stored.text(), context.schema()));
-        for (long relation : stored.relations()) {
-            targets.add(new Dependencies.Target(relation, 0));
-            needed.columnsOf(relation)
-                    .forEach(column -> targets.add(new Dependencies.Target(relation, column)));
-        }
-        return new BoundBody(stored.text(), targets);
-    }
-
-    /// A statement of such a body as users see it.
-    public Statement deparseBody(String stored) {
-        return BoundBodies.deparse(stored, deparser(new Resolution()));
+    /// For the `RETURN` or `BEGIN ATOMIC` body of a routine.
+    public BodyBinder bodyOf(RoutineDescriptor routine) {
+        return new BodyBinder(functions, context, clusterVersion, routine);
     }
 
     public RoutineLookup routines() {
@@ -405,7 +370,13 @@ public final class DefinitionBinder {
     private <T extends Node> Resolved<T> normalized(
             T tree, BiConsumer<Binding, T> bind, Function<Node, T> copy) {
         Resolved<T> resolved = resolved(tree, bind);
-        Node normal = Normalizer.normalize(tree, resolved.resolution(), keepsRelativeTimes);
+        Node normal =
+                Normalizer.normalize(
+                        tree,
+                        resolved.resolution(),
+                        keepsRelativeTimes
+                                ? Normalizer.RereadTimes.RELATIVE
+                                : Normalizer.RereadTimes.NONE);
         Resolved<T> result = normal == tree ? resolved : resolved(copy.apply(normal), bind);
         DefinitionVersions.check(result.tree(), result.resolution(), clusterVersion);
         return result;

@@ -48,8 +48,6 @@ public final class Renumbering {
     /// Components that hold an expression as bound SQL, or a list of them.
     private static final Set<String> EXPRESSIONS = Set.of("defaultSql", "expressionSql", "keys");
 
-    private static final Set<String> STATEMENTS = Set.of("sql", "statements");
-
     private final Map<Long, Long> newIds = new TreeMap<>();
 
     /// @param roots descriptors, or records of them
@@ -136,7 +134,7 @@ public final class Renumbering {
                 case Long id when IDS.contains(component) -> ids.applyAsLong(id);
                 case Integer id when IDS.contains(component) -> (int) ids.applyAsLong(id);
                 case String text when EXPRESSIONS.contains(component) -> sql.apply(text, false);
-                case String text when STATEMENTS.contains(component) -> sql.apply(text, true);
+                case String text when component.equals("sql") -> sql.apply(text, true);
                 case Record record when isDescriptor(record) -> record(record);
                 case List<?> list -> list.stream().map(each -> value(component, each)).toList();
                 default -> value;

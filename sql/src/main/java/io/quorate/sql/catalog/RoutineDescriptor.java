@@ -72,13 +72,19 @@ public record RoutineDescriptor(
 
     /// A `RETURN` or `BEGIN ATOMIC` body.
     ///
-    /// @param statements with qualified names; for `RETURN x` the query `SELECT x`
+    /// @param isBound false for the form of cluster version 3, which has names in the place of range tables
+    /// @param statements for `RETURN x` the query `SELECT x`
     /// @param uses what they depend on
-    public record Standard(boolean isReturn, List<String> statements, List<Use> uses)
+    public record Standard(
+            boolean isReturn, boolean isBound, List<StoredQuery> statements, List<Use> uses)
             implements Body {
         public Standard {
             statements = List.copyOf(statements);
             uses = List.copyOf(uses);
+        }
+
+        public List<String> texts() {
+            return statements.stream().map(StoredQuery::sql).toList();
         }
     }
 
@@ -146,6 +152,10 @@ public record RoutineDescriptor(
     /// Whether its parameters have the collation of the arguments. A standard body was bound when it was created.
     public boolean takesCollationOfCall() {
         return !(body instanceof Standard);
+    }
+
+    public boolean hasBoundBody() {
+        return body instanceof Standard standard && standard.isBound();
     }
 
     public String language() {

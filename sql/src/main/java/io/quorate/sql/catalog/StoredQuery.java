@@ -2,7 +2,7 @@ package io.quorate.sql.catalog;
 
 import java.util.List;
 
-/// The query of a view or materialized view.
+/// The query of a view or materialized view, or a statement of a routine's body.
 ///
 /// @param sql bound SQL, or [UnboundText]
 /// @param sources the range table, to which `sql` refers by index

@@ -114,7 +114,7 @@ public final class DdlStatements {
                                     "this statement in CREATE SCHEMA", statement.position());
                 };
         adopt.run();
-        StandardBodies.requireIntact(before, session);
+        StandardBodies.keepMeaning(before, session);
         PublicationUpkeep.after(statement, before, session);
         return tag;
     }

@@ -3,6 +3,7 @@ package io.quorate.sql.nested;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -67,6 +68,9 @@ public interface BodyRunner extends AutoCloseable {
 
     /// As [#prepare], but each run reads such literals by the clock and the settings of that moment.
     BodyStatement prepareRereadingLiterals(String text, Statement tree);
+
+    /// A statement of a bound `RETURN` or `BEGIN ATOMIC` body.
+    BodyStatement prepareBound(StoredQuery statement);
 
     /// Parses a text and gives each of its statements to `action`. They are counted as memory meanwhile.
     void forEachStatement(String script, Consumer<BodyStatement> action);

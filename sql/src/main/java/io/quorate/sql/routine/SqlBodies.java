@@ -1,9 +1,13 @@
 package io.quorate.sql.routine;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.parse.ParsedStatement;
 import io.quorate.sql.parse.Parser;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The text of a routine in the language `sql`.
 public final class SqlBodies {
@@ -12,18 +16,33 @@ public final class SqlBodies {
     /// In characters.
     public static int length(RoutineDescriptor routine) {
         return routine.body() instanceof RoutineDescriptor.Standard standard
-                ? standard.statements().stream().mapToInt(String::length).sum()
+                ? standard.texts().stream().mapToInt(String::length).sum()
                 : ((RoutineDescriptor.Source) routine.body()).text().length();
     }
 
     /// A string is parsed as a client's text, so it cannot contain bound SQL.
     public static List<ParsedStatement> parse(RoutineDescriptor routine) {
         return routine.body() instanceof RoutineDescriptor.Standard standard
-                ? standard.statements().stream()
+                ? standard.texts().stream()
                         .map(text ->
                                 new ParsedStatement(
                                         Parser.parseStatement(text), text, 0, text.length()))
                         .toList()
                 : Parser.parseScript(((RoutineDescriptor.Source) routine.body()).text());
+    }
+
+    /// Whether the columns of a last statement can become the routine's result.
+    ///
+    /// @param columns null if it returns no rows
+    public static boolean fitsResult(TypedRoutine routine, @Nullable List<OutputColumn> columns) {
+        try {
+            SqlResult _ = new SqlResult(routine, columns);
+            return true;
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.INVALID_FUNCTION_DEFINITION) {
+                throw error;
+            }
+            return false;
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.sql.routine;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.nested.BodyRows;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyStatement;
@@ -25,11 +26,14 @@ public final class SqlLanguage implements Language {
 
         Prepared(TypedRoutine routine, BodyRunner runner) {
             statements =
-                    SqlBodies.parse(routine.descriptor()).stream()
-                            .map(parsed ->
-                                    runner.prepareRereadingLiterals(
-                                            parsed.text(), parsed.statement()))
-                            .toList();
+                    routine.descriptor().body() instanceof RoutineDescriptor.Standard body
+                                    && body.isBound()
+                            ? body.statements().stream().map(runner::prepareBound).toList()
+                            : SqlBodies.parse(routine.descriptor()).stream()
+                                    .map(parsed ->
+                                            runner.prepareRereadingLiterals(
+                                                    parsed.text(), parsed.statement()))
+                                    .toList();
         }
 
         SqlResult resultOf(TypedRoutine routine, @Nullable List<OutputColumn> columns) {

@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Trees;
@@ -33,7 +34,7 @@ public final class BoundIds {
             return sql;
         }
         return isQuery
-                ? BoundBodies.print(Trees.rewrite(Parser.parseStatement(sql), this::replace))
+                ? AstPrinter.statement(Trees.rewrite(Parser.parseStatement(sql), this::replace))
                 : AstPrinter.expression(Trees.rewrite(Parser.parseExpression(sql), this::replace));
     }
 
@@ -59,6 +60,10 @@ public final class BoundIds {
             return BoundSql.write(
                     new BoundSql.RoutineCall(
                             id(routine.oid()), Trees.rewrite(routine.call(), this::replace)));
+        }
+        if (BoundSql.constraintOid(node) >= 0) {
+            return new DataStatement.ConflictTarget.Constraint(
+                    BoundSql.constraintName(id(BoundSql.constraintOid(node))), 0);
         }
         if (CollationNames.oidOf(node) >= 0) {
             return CollationNames.bound(ids.applyAsLong(CollationNames.oidOf(node)));

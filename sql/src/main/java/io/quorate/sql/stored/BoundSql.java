@@ -11,10 +11,12 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.FunctionCall;
 import io.quorate.sql.parse.ast.Expression.NumberLiteral;
 import io.quorate.sql.parse.ast.Expression.StringLiteral;
+import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -50,6 +52,18 @@ public final class BoundSql {
     public static int columnIndex(String name) {
         Matcher matcher = COLUMN.matcher(name);
         return matcher.matches() ? Integer.parseInt(matcher.group(1)) : -1;
+    }
+
+    /// What stands for the name after ON CONSTRAINT.
+    static Name constraintName(long indexOid) {
+        return new Name(SCHEMA + ":" + indexOid, 0);
+    }
+
+    /// The oid of the constraint's index; -1 unless the node is ON CONSTRAINT with a [#constraintName].
+    public static int constraintOid(Node node) {
+        return node instanceof DataStatement.ConflictTarget.Constraint constraint
+                ? columnIndex(constraint.name().text())
+                : -1;
     }
 
     /// A call in the reserved schema.

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -18,6 +19,7 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableExpression.FunctionTable;
 import io.quorate.sql.parse.ast.TableExpression.TableFunction;
@@ -36,6 +38,10 @@ import org.jspecify.annotations.Nullable;
 public final class BoundSqlWriter {
     private final Resolution resolution;
     private final boolean inQuery;
+
+    /// The oid of the routine whose body is written, or 0. A temporary routine may call itself.
+    private long ownRoutine;
+
     private final List<Source> sources = new ArrayList<>();
 
     private BoundSqlWriter(Resolution resolution, boolean inQuery) {
@@ -51,8 +57,14 @@ public final class BoundSqlWriter {
     }
 
     public static StoredQuery query(Query query, Resolution resolution) {
+        return statement(query, resolution, 0);
+    }
+
+    /// A query or a change of rows in the body of the routine with that oid.
+    public static StoredQuery statement(Statement statement, Resolution resolution, long routine) {
         BoundSqlWriter writer = new BoundSqlWriter(resolution, true);
-        String sql = AstPrinter.query((Query) writer.visit(query));
+        writer.ownRoutine = routine;
+        String sql = AstPrinter.statement((Statement) writer.visit(statement));
         return new StoredQuery(sql, writer.sources, List.of());
     }
 
@@ -66,6 +78,14 @@ public final class BoundSqlWriter {
         }
         if (!inQuery && resolution.wholeRows.containsKey(node)) {
             return BoundSql.write(new BoundSql.OwnRow());
+        }
+        Resolution.Parameter parameter = resolution.parameters.get(node);
+        if (parameter != null) {
+            return parameter(parameter);
+        }
+        IndexDescriptor constraint = resolution.constraints.get(node);
+        if (constraint != null) {
+            return BoundSql.constraintName(constraint.oid());
         }
         Long collation = resolution.collations.get(node);
         if (collation != null) {
@@ -88,7 +108,7 @@ public final class BoundSqlWriter {
                     when BoundSql.read(call) instanceof BoundSql.RoutineCall bound ->
                     routine(bound.oid(), bound.call());
             case Expression.FunctionCall call when routine != null -> {
-                if (Schema.isTemporary(routine.schema())) {
+                if (Schema.isTemporary(routine.schema()) && routine.oid() != ownRoutine) {
                     throw new QuorateException(
                                     ErrorCode.FEATURE_NOT_SUPPORTED,
                                     "a definition cannot call a temporary function")
@@ -102,6 +122,7 @@ public final class BoundSqlWriter {
                             part -> isKeyword(call, part) ? part : visit(part));
             case Query.SelectItem item -> item(item);
             case TableReference reference when relation != null -> relation(reference, relation);
+            case QualifiedName target when relation != null -> source(target, relation);
             case FunctionTable table ->
                     Trees.mapChildren(
                             table,
@@ -198,15 +219,30 @@ public final class BoundSqlWriter {
                 : new Query.SelectItem(bound, name == null ? null : new Name(name, 0), 0);
     }
 
-    private TableReference relation(TableReference reference, Relation relation) {
+    private static Expression parameter(Resolution.Parameter parameter) {
+        Expression whole = new Expression.Parameter(parameter.number(), 0);
+        return parameter.field() == null
+                ? whole
+                : new Expression.Indirection(
+                        whole,
+                        List.of(new Expression.Accessor.Field(parameter.field().text(), 0)),
+                        0);
+    }
+
+    /// Adds an entry to the range table, and returns its name.
+    private QualifiedName source(Node reference, Relation relation) {
         sources.add(
                 new Source(
                         relation.oid(),
                         relation.schema(),
                         relation.name(),
                         Sources.columns(relation, resolution.entryOf(reference)::isUsed)));
+        return BoundSql.name(sources.size() - 1);
+    }
+
+    private TableReference relation(TableReference reference, Relation relation) {
         return new TableReference(
-                BoundSql.name(sources.size() - 1),
+                source(reference, relation),
                 reference.only(),
                 reference.alias(),
                 reference.sample(),

@@ -6,7 +6,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.StoredQuery.Source;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableExpression.Join;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
@@ -47,7 +48,7 @@ final class ColumnAliases {
     /// Of the items that have been named.
     private final Map<TableExpression, Layout> layouts = new IdentityHashMap<>();
 
-    ColumnAliases(Query query, List<Source> sources, Resolution resolution, Schema schema) {
+    ColumnAliases(Node query, List<Source> sources, Resolution resolution, Schema schema) {
         this.sources = sources;
         this.resolution = resolution;
         this.schema = schema;
@@ -94,6 +95,16 @@ final class ColumnAliases {
                 element,
                 new Names(names, written > 0 || !names.equals(defined) ? names : List.of()),
                 names);
+    }
+
+    /// The target of a change takes no alias list, so its columns have their current names.
+    Names ofTarget(QualifiedName target, Relation relation) {
+        List<String> current = currentNames(relation);
+        return new Names(
+                Arrays.stream(Sources.positions(sources.get(BoundSql.id(target)), relation))
+                        .mapToObj(position -> position < 0 ? "" : current.get(position))
+                        .toList(),
+                List.of());
     }
 
     /// @param plain the names that the item's columns have without an alias list
@@ -152,7 +163,7 @@ final class ColumnAliases {
         return new Layout(defined, current);
     }
 
-    private static List<String> currentNames(Relation relation) {
+    static List<String> currentNames(Relation relation) {
         return Sources.columns(relation, _ -> false).stream()
                 .map(StoredQuery.SourceColumn::name)
                 .toList();

@@ -21,6 +21,7 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.TypeName;
@@ -71,8 +72,22 @@ public final class Deparser {
                         this,
                         resolution,
                         new ColumnAliases(query, sources, resolution, schema),
-                        query);
+                        query,
+                        null);
         return QueryDeparser.withOutputNames((Query) visit(query), names);
+    }
+
+    /// A statement of a routine's body.
+    public Statement statement(
+            Statement statement, List<StoredQuery.Source> sources, RoutineDescriptor routine) {
+        queries =
+                new QueryDeparser(
+                        this,
+                        resolution,
+                        new ColumnAliases(statement, sources, resolution, schema),
+                        statement,
+                        routine);
+        return (Statement) TextBodies.unqualified(visit(statement));
     }
 
     /// An element of an index as error messages show it.
@@ -273,7 +288,7 @@ public final class Deparser {
                 : castTo(new Expression.StringLiteral(text, 0), type);
     }
 
-    private Expression castTo(Expression operand, SqlType type) {
+    Expression castTo(Expression operand, SqlType type) {
         return new Expression.Cast(operand, typeName(type, schema, searchPath), 0);
     }
 
@@ -371,6 +386,15 @@ public final class Deparser {
     /// An operand with the implicit cast that its operator or function applies to it.
     private Expression operand(Expression operand, Expression parent, int index) {
         Expr bound = resolution.values.get(parent);
+        // A parameter becomes a wider integer without a cast.
+        if (bound != null
+                && index < bound.children().size()
+                && bound.children().get(index) instanceof Expr.Parameter taken
+                && resolution.values.get(operand) instanceof Expr.Parameter given
+                && taken.index() == given.index()
+                && !taken.type().equals(given.type())) {
+            return castTo(shown(operand), taken.type());
+        }
         return bound != null
                         && index < bound.children().size()
                         && bound.children().get(index) instanceof Expr.Cast cast

@@ -20,6 +20,7 @@ import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -77,13 +78,6 @@ public final class Dependencies {
                 .anyMatch(target -> schema.routine(target.oid()) != null);
     }
 
-    /// What the ids in a statement of a routine's body refer to.
-    public static Set<Target> ofStatement(String statement, Schema schema) {
-        Dependencies found = new Dependencies(schema);
-        Trees.walk(Parser.parseStatement(statement), found::visit);
-        return found.targets;
-    }
-
     /// Its function, the columns of `UPDATE OF`, and what its condition uses.
     public static Set<Target> of(TriggerDescriptor trigger, TableDescriptor table, Schema schema) {
         Set<Target> targets = new LinkedHashSet<>(of(trigger.expressionSql(), schema));
@@ -109,6 +103,24 @@ public final class Dependencies {
             body.uses().forEach(use -> found.targets.add(new Target(use.object(), use.column())));
         }
         return found.targets;
+    }
+
+    /// A bound body with statements whose range tables have changed.
+    ///
+    /// @param replaced a relation that they may no longer read, or 0
+    public static RoutineDescriptor.Standard withStatements(
+            RoutineDescriptor.Standard body,
+            List<StoredQuery> statements,
+            long replaced,
+            Schema schema) {
+        Set<RoutineDescriptor.Use> uses = new LinkedHashSet<>(body.uses());
+        uses.removeIf(use -> use.object() == replaced);
+        for (StoredQuery statement : statements) {
+            of(statement, schema, false)
+                    .forEach(target ->
+                            uses.add(new RoutineDescriptor.Use(target.oid(), target.column())));
+        }
+        return new RoutineDescriptor.Standard(body.isReturn(), true, statements, List.copyOf(uses));
     }
 
     /// Whether the query depends on the target. DROP asks this of every view, so the text is parsed only if

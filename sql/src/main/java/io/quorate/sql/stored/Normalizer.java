@@ -1,9 +1,11 @@
 package io.quorate.sql.stored;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
+import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.Accessor;
 import io.quorate.sql.parse.ast.Expression.Indirection;
@@ -24,29 +26,41 @@ import java.util.regex.Pattern;
 /// Spells out the shorthands in which one node has several meanings, so that each node can be replaced by
 /// one id or constant.
 public final class Normalizer {
+    /// Which date and time literals become casts from text, and so are read again in each statement.
+    public enum RereadTimes {
+        NONE,
+        /// Such as `'now'` and `'today'`.
+        RELATIVE,
+        ALL
+    }
+
     private static final Pattern RELATIVE_TIME =
             Pattern.compile("(?i)\\b(now|today|tomorrow|yesterday)\\b");
 
     private final Resolution resolution;
-    private final boolean keepsRelativeTimes;
+    private final RereadTimes times;
 
-    private Normalizer(Resolution resolution, boolean keepsRelativeTimes) {
+    private Normalizer(Resolution resolution, RereadTimes times) {
         this.resolution = resolution;
-        this.keepsRelativeTimes = keepsRelativeTimes;
+        this.times = times;
     }
 
     /// Returns the same object if there is nothing to spell out.
-    public static Node normalize(Node root, Resolution resolution, boolean keepsRelativeTimes) {
-        return new Normalizer(resolution, keepsRelativeTimes).visit(root);
+    public static Node normalize(Node root, Resolution resolution, RereadTimes times) {
+        return new Normalizer(resolution, times).visit(root);
     }
 
     private Node visit(Node node) {
+        if (node instanceof DataStatement.ConflictTarget && times != RereadTimes.NONE) {
+            // It must match the constants of an index.
+            return normalize(node, resolution, RereadTimes.NONE);
+        }
         Expr.Constant value = resolution.literals.get(node);
-        if (keepsRelativeTimes
+        if (times != RereadTimes.NONE
                 && node instanceof Expression.StringLiteral literal
                 && value != null
                 && value.type().category() == TypeCategory.DATE_TIME
-                && RELATIVE_TIME.matcher(literal.value()).find()) {
+                && (times == RereadTimes.ALL || RELATIVE_TIME.matcher(literal.value()).find())) {
             return new Expression.Cast(
                     new Expression.Cast(literal, TypeName.system("text", 0), 0),
                     Parser.parseType(value.type().format()),
@@ -61,7 +75,18 @@ public final class Normalizer {
                     case Indirection access when resolution.wholeRows.containsKey(access.base()) ->
                             ofWholeRow(access);
                     case Compound.Row row -> resolution.expandedRows.getOrDefault(row, row);
-                    case Query.Select select -> withFields(select);
+                    case DataStatement.Insert insert
+                            when insert.columns().isEmpty() && insert.source() != null ->
+                            insert.into(
+                                    insert.alias(),
+                                    insertedColumns(Resolution.keyOf(insert.source())));
+                    case DataStatement.MergeAction.Insert insert
+                            when insert.columns().isEmpty() && insert.values() != null ->
+                            new DataStatement.MergeAction.Insert(
+                                    insertedColumns(insert.values()),
+                                    insert.overriding(),
+                                    insert.values(),
+                                    0);
                     case TableExpression.FunctionTable table
                             when table.calls() != table.functions() ->
                             new TableExpression.FunctionTable(
@@ -78,7 +103,11 @@ public final class Normalizer {
                             withAlias(table);
                     default -> node;
                 };
-        return Trees.mapChildren(spelled, this::visit);
+        return Trees.mapChildren(withFields(spelled), this::visit);
+    }
+
+    private List<DataStatement.Target> insertedColumns(Node source) {
+        return Check.present(resolution.insertedColumns.get(source), "the INSERT was bound");
     }
 
     /// A cast takes its name from its operand or type, which may be replaced by an id.
@@ -168,30 +197,35 @@ public final class Normalizer {
         return rest.isEmpty() ? first : new Indirection(first, rest, 0);
     }
 
-    /// `(composite).*` is the attributes that the type has now.
-    private Query.Select withFields(Query.Select select) {
+    /// `(composite).*` and `parameter.*` are the attributes that the type has now.
+    private Node withFields(Node node) {
         List<Query.SelectItem> items = new ArrayList<>();
         boolean changed = false;
-        for (Query.SelectItem item : select.items()) {
-            if (item.expression() instanceof Indirection access
+        for (Query.SelectItem item : Outputs.of(node)) {
+            Resolution.Parameter parameter = resolution.parameters.get(item.expression());
+            if (parameter != null && item.expression() instanceof Expression.Star star) {
+                changed = true;
+                for (RangeEntry.Column field : resolution.columns.getOrDefault(star, List.of())) {
+                    items.add(
+                            fieldOf(new Expression.Parameter(parameter.number(), 0), field.name()));
+                }
+            } else if (item.expression() instanceof Indirection access
                     && access.accessors().getFirst() instanceof Accessor.AllFields
                     && !resolution.wholeRows.containsKey(access.base())
                     && resolution.typeOf(access.base()).hasKnownFields()) {
                 changed = true;
                 for (SqlType.Field field : resolution.typeOf(access.base()).fields()) {
-                    items.add(
-                            new Query.SelectItem(
-                                    new Indirection(
-                                            access.base(),
-                                            List.of(new Accessor.Field(field.name(), 0)),
-                                            0),
-                                    null,
-                                    0));
+                    items.add(fieldOf(access.base(), field.name()));
                 }
             } else {
                 items.add(item);
             }
         }
-        return changed ? select.withItems(items) : select;
+        return changed ? Outputs.with(node, items) : node;
+    }
+
+    private static Query.SelectItem fieldOf(Expression record, String name) {
+        return new Query.SelectItem(
+                new Indirection(record, List.of(new Accessor.Field(name, 0)), 0), null, 0);
     }
 }

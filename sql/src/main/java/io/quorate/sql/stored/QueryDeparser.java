@@ -1,8 +1,11 @@
 package io.quorate.sql.stored;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.ColumnReference;
 import io.quorate.sql.parse.ast.Name;
@@ -38,9 +41,26 @@ final class QueryDeparser {
     private final Map<RangeEntry, Shown> shown = new IdentityHashMap<>();
     private Set<String> tablesInScope = new HashSet<>();
 
+    /// Null unless the text is a statement of its body.
+    private final @Nullable RoutineDescriptor routine;
+
+    /// The current columns of all relations. Each would hide the whole row of a table of its name.
+    private final Set<String> columnNames = new HashSet<>();
+
+    /// Those of the targets of changes, which no alias list can rename.
+    private final Set<String> targetColumns = new HashSet<>();
+
+    private boolean inConflictTarget;
+
     private record Shown(String name, ColumnAliases.Names columns) {}
 
-    QueryDeparser(Deparser deparser, Resolution resolution, ColumnAliases aliases, Query root) {
+    QueryDeparser(
+            Deparser deparser,
+            Resolution resolution,
+            ColumnAliases aliases,
+            Node root,
+            @Nullable RoutineDescriptor routine) {
+        this.routine = routine;
         this.deparser = deparser;
         this.resolution = resolution;
         this.aliases = aliases;
@@ -49,6 +69,14 @@ final class QueryDeparser {
                 node -> {
                     if (node instanceof With.CommonTable table) {
                         commonTables.add(table.name().text());
+                    }
+                    Relation relation = resolution.relations.get(node);
+                    if (relation != null) {
+                        List<String> names = ColumnAliases.currentNames(relation);
+                        columnNames.addAll(names);
+                        if (node instanceof QualifiedName) {
+                            targetColumns.addAll(names);
+                        }
                     }
                 });
     }
@@ -61,14 +89,109 @@ final class QueryDeparser {
         }
         List<RangeEntry.Column> columns = resolution.columns.get(node);
         if (columns != null) {
-            return column(columns.getFirst());
+            return column(columns.getFirst(), false);
+        }
+        IndexDescriptor constraint = resolution.constraints.get(node);
+        String written =
+                constraint == null ? resolution.writtenColumns.get(node) : constraint.constraint();
+        if (written != null) {
+            return new Name(written, 0);
         }
         return switch (node) {
             case Query query when query.body() instanceof Query.Select select ->
                     query(query, select);
             case TableExpression element -> element(element);
+            case DataStatement change -> change(change);
+            case DataStatement.ConflictTarget target -> {
+                inConflictTarget = true;
+                Node result = Trees.mapChildren(target, deparser::visit);
+                inConflictTarget = false;
+                yield result;
+            }
+            case Expression.Parameter parameter when routine != null ->
+                    parameter(parameter, routine);
             default -> null;
         };
+    }
+
+    /// By its name, after that of the routine wherever a column could hide it.
+    private Expression parameter(Expression.Parameter parameter, RoutineDescriptor owner) {
+        String name = owner.inputs().get(parameter.number() - 1).name();
+        return name.isEmpty() || tablesInScope.contains(owner.name())
+                ? parameter
+                : new ColumnReference(
+                        tablesInScope.isEmpty() ? List.of(name) : List.of(owner.name(), name), 0);
+    }
+
+    private Node change(DataStatement change) {
+        Set<String> outer = tablesInScope;
+        tablesInScope = new HashSet<>(outer);
+        QualifiedName target = change.target();
+        Relation relation = Check.present(resolution.relations.get(target), "the target was bound");
+        ColumnAliases.Names columns = aliases.ofTarget(target, relation);
+        if (change instanceof DataStatement.Insert insert
+                && insert.onConflict() != null
+                && !insert.onConflict().doNothing()) {
+            tablesInScope.add("excluded");
+            shown.put(resolution.entryOf(insert.onConflict()), new Shown("excluded", columns));
+        }
+        Node written =
+                switch (change) {
+                    case DataStatement.Insert insert -> insert.alias();
+                    case DataStatement.Update update -> update.table().alias();
+                    case DataStatement.Delete delete -> delete.table().alias();
+                    case DataStatement.Merge merge -> merge.table().alias();
+                };
+        RangeEntry entry = resolution.entryOf(target);
+        String name = unique(written == null ? relation.name() : entry.name(), entry);
+        shown.put(entry, new Shown(name, columns));
+        List<TableExpression> others =
+                switch (change) {
+                    case DataStatement.Insert _ -> List.of();
+                    case DataStatement.Update update -> update.from();
+                    case DataStatement.Delete delete -> delete.using();
+                    case DataStatement.Merge merge -> List.of(merge.source());
+                };
+        others.forEach(element -> name(element, new HashMap<>()));
+
+        Name alias = name.equals(relation.name()) ? null : new Name(name, 0);
+        QualifiedName current = deparser.relationName(relation, false);
+        Node clauses =
+                Trees.mapChildren(
+                        Outputs.with(change, List.of()),
+                        part ->
+                                switch (part) {
+                                    case QualifiedName _ -> current;
+                                    case TableReference table
+                                            when resolution.entries.containsKey(table.name()) ->
+                                            new TableReference(
+                                                    current,
+                                                    table.only(),
+                                                    alias == null
+                                                            ? null
+                                                            : new TableAlias(alias, List.of()),
+                                                    null,
+                                                    0);
+                                    default -> deparser.visit(part);
+                                });
+        List<SelectItem> items = new ArrayList<>();
+        Outputs.of(change).forEach(item -> addOutputs(item, items));
+        items.replaceAll(QueryDeparser::withoutRedundantAlias);
+        tablesInScope = outer;
+        return Outputs.with(
+                clauses instanceof DataStatement.Insert insert
+                        ? insert.into(alias, insert.columns())
+                        : clauses,
+                items);
+    }
+
+    /// A name for an entry that no table in scope has, nor any column if the entry's whole row is used.
+    private String unique(String wanted, RangeEntry entry) {
+        String name;
+        do {
+            name = ColumnAliases.unique(wanted, tablesInScope);
+        } while (columnNames.contains(name) && resolution.wholeRows.containsValue(entry));
+        return name;
     }
 
     private Node query(Query query, Query.Select select) {
@@ -134,9 +257,9 @@ final class QueryDeparser {
             TableAlias alias = element.alias();
             Relation relation = resolution.relations.get(element);
             String name =
-                    ColumnAliases.unique(
+                    unique(
                             alias == null && relation != null ? relation.name() : entry.name(),
-                            tablesInScope);
+                            entry);
             shown.put(
                     entry,
                     new Shown(
@@ -149,26 +272,42 @@ final class QueryDeparser {
         return Check.present(shown.get(entry), "an item of FROM is named before its columns are");
     }
 
-    private Expression column(RangeEntry.Column column) {
+    /// @param isAmbiguous whether its name alone could mean another column
+    private Expression column(RangeEntry.Column column, boolean isAmbiguous) {
         RangeEntry.Origin origin = column.origin();
         if (origin == null) {
             return new ColumnReference(List.of(column.name()), 0);
         }
+        RangeEntry.Merge merge = origin.entry().merge();
+        if (merge != null) {
+            if (!isAmbiguous && !targetColumns.contains(column.name())) {
+                return new ColumnReference(List.of(column.name()), 0);
+            }
+            List<Expression> inputs =
+                    merge.inputs().stream().map(input -> column(input, true)).toList();
+            return inputs.size() == 1
+                    ? deparser.castTo(inputs.getFirst(), merge.type())
+                    : new Compound.Coalesce(inputs, 0);
+        }
         Shown table = shown(origin.entry());
+        String name =
+                origin.index() < 0 ? column.name() : table.columns().byIndex().get(origin.index());
         return new ColumnReference(
-                List.of(
-                        table.name(),
-                        origin.index() < 0
-                                ? column.name()
-                                : table.columns().byIndex().get(origin.index())),
-                0);
+                inConflictTarget ? List.of(name) : List.of(table.name(), name), 0);
     }
 
     private void addOutputs(SelectItem item, List<SelectItem> items) {
         if (item.expression() instanceof Expression.Star star) {
-            for (RangeEntry.Column column :
-                    Check.present(resolution.columns.get(star), "the star was expanded")) {
-                items.add(new SelectItem(column(column), new Name(column.name(), 0), 0));
+            List<RangeEntry.Column> columns =
+                    Check.present(resolution.columns.get(star), "the star was expanded");
+            Map<String, Integer> uses = new HashMap<>();
+            columns.forEach(column -> uses.merge(column.name(), 1, Integer::sum));
+            for (RangeEntry.Column column : columns) {
+                items.add(
+                        new SelectItem(
+                                column(column, uses.getOrDefault(column.name(), 0) > 1),
+                                new Name(column.name(), 0),
+                                0));
             }
             return;
         }

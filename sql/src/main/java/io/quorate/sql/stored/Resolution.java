@@ -2,21 +2,23 @@ package io.quorate.sql.stored;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableExpression.Join;
-import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +44,53 @@ public final class Resolution {
     final Map<Node, List<Name>> joinColumns = new IdentityHashMap<>();
     final Map<Node, Integer> firstColumns = new IdentityHashMap<>();
     final Map<Node, Compound.Row> expandedRows = new IdentityHashMap<>();
+    final Map<Node, Parameter> parameters = new IdentityHashMap<>();
+    final Map<Node, List<DataStatement.Target>> insertedColumns = new IdentityHashMap<>();
+    final Map<Node, String> writtenColumns = new IdentityHashMap<>();
+    final Map<Node, IndexDescriptor> constraints = new IdentityHashMap<>();
     private final Map<Expr, Expression> written = new IdentityHashMap<>();
+    private final Set<Dependencies.Target> keys = new LinkedHashSet<>();
+
+    /// An input parameter of a routine, counted from 1, or a field of it.
+    record Parameter(int number, BoundSql.@Nullable FieldId field) {}
+
+    /// @param reference a name, or `name.*`
+    public void parameter(Expression reference, int number, BoundSql.@Nullable FieldId field) {
+        parameters.put(reference, new Parameter(number, field));
+    }
+
+    /// The columns that an INSERT without a column list fills.
+    public void insertedColumns(Query source, List<DataStatement.Target> targets) {
+        insertedColumns.put(keyOf(source), targets);
+    }
+
+    /// The INSERT of a MERGE has only a row in the tree.
+    static Node keyOf(Query source) {
+        return source.body() instanceof Query.Values values ? values.rows().getFirst() : source;
+    }
+
+    /// The current name of a column that is written to.
+    public void writtenColumn(DataStatement.Target target, String name) {
+        writtenColumns.put(target.column(), name);
+    }
+
+    /// The index of ON CONFLICT ON CONSTRAINT.
+    public void constraint(Name name, IndexDescriptor index) {
+        constraints.put(name, index);
+    }
+
+    /// The statement binds only while the table has the constraint of this index.
+    public void reliesOn(TableDescriptor table, IndexDescriptor key) {
+        keys.add(new Dependencies.Target(key.oid(), 0));
+        table.visibleColumns().stream()
+                .filter(column -> key.isAbout(column.id()))
+                .forEach(column -> keys.add(new Dependencies.Target(table.oid(), column.id())));
+    }
+
+    /// The indexes of [#reliesOn], and their columns.
+    public Set<Dependencies.Target> keys() {
+        return Collections.unmodifiableSet(keys);
+    }
 
     public void bound(Expression expression, Expr value) {
         values.put(expression, value);
@@ -104,11 +152,13 @@ public final class Resolution {
         outputNames.put(item, name);
     }
 
-    public void entry(TableExpression element, RangeEntry entry) {
+    /// @param element an item of FROM, the name of a change's target, or ON CONFLICT for `excluded`
+    public void entry(Node element, RangeEntry entry) {
         entries.put(element, entry);
     }
 
-    public void relation(TableReference reference, Relation relation) {
+    /// @param reference an item of FROM, or the name of a change's target
+    public void relation(Node reference, Relation relation) {
         relations.put(reference, relation);
     }
 
@@ -133,7 +183,7 @@ public final class Resolution {
         firstColumns.put(call, index);
     }
 
-    RangeEntry entryOf(TableExpression element) {
+    public RangeEntry entryOf(Node element) {
         return Check.present(entries.get(element), "every item of FROM was bound");
     }
 

@@ -12,11 +12,18 @@ import io.quorate.sql.catalog.StoredQuery.Source;
 import io.quorate.sql.catalog.StoredQuery.SourceColumn;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
 
@@ -103,6 +110,46 @@ public final class Sources {
                             : source);
         }
         return new StoredQuery(query.sql(), sources, query.searchPath());
+    }
+
+    /// The query with the columns that its sources have gained between two schemas. Only `*` reaches them: they get names
+    /// that the query does not use, and that no NATURAL join can match.
+    public static StoredQuery widened(StoredQuery query, Schema before, Schema after) {
+        Set<String> taken = new HashSet<>();
+        Trees.walk(
+                Parser.parseStatement(query.sql()),
+                node -> {
+                    if (node instanceof Name name) {
+                        taken.add(name.text());
+                    } else if (node instanceof Expression.ColumnReference column) {
+                        taken.add(column.last());
+                    }
+                });
+        query.sources()
+                .forEach(source -> source.columns().forEach(column -> taken.add(column.name())));
+        List<Source> sources = new ArrayList<>();
+        for (Source source : query.sources()) {
+            List<Integer> old = columnsIn(before, source).stream().map(SourceColumn::id).toList();
+            List<SourceColumn> columns = new ArrayList<>(source.columns());
+            for (SourceColumn column : columnsIn(after, source)) {
+                if (!old.contains(column.id())) {
+                    columns.add(
+                            new SourceColumn(
+                                    column.id(), ColumnAliases.unique(column.name(), taken), true));
+                }
+            }
+            sources.add(new Source(source.oid(), source.schema(), source.name(), columns));
+        }
+        return new StoredQuery(query.sql(), sources, query.searchPath());
+    }
+
+    private static List<SourceColumn> columnsIn(Schema schema, Source source) {
+        TypeDescriptor type = schema.type(source.oid());
+        return type == null
+                ? columns(relation(source, schema), _ -> false)
+                : type.type().fields().stream()
+                        .map(field -> new SourceColumn(field.number(), field.name(), false))
+                        .toList();
     }
 
     private static int[] positions(Source source, ToIntFunction<SourceColumn> find) {

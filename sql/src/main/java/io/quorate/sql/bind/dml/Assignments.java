@@ -7,6 +7,7 @@ import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
+import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
@@ -26,6 +27,7 @@ import java.util.function.Function;
 /// Binds the SET of UPDATE and of ON CONFLICT DO UPDATE.
 final class Assignments {
     private final Binding binding;
+    private final TargetNames names;
     private final Target target;
     private final TableDescriptor table;
     private final Scope scope;
@@ -36,10 +38,11 @@ final class Assignments {
 
     /// @param scope what the values may name
     /// @param changed the target in that scope
-    Assignments(Binding binding, Target target, Scope scope, Scope.Table changed) {
+    Assignments(Binding binding, TargetNames names, Scope scope, Scope.Table changed) {
         this.changed = changed;
         this.binding = binding;
-        this.target = target;
+        this.names = names;
+        this.target = names.target();
         this.table = target.table();
         this.scope = scope;
         this.coercer = new Coercer(binding);
@@ -117,7 +120,7 @@ final class Assignments {
             DataStatement.Target written,
             Expression expression,
             Function<ExpressionBinder, Expr> valueOf) {
-        int ordinal = target.ordinal(written);
+        int ordinal = names.ordinal(written);
         int position = target.position(ordinal, Target.Verb.UPDATE, written.position());
         binding.needs(Right.UPDATE, target.named().oid(), target.number(ordinal));
         ColumnDescriptor column = table.columns().get(position);
@@ -142,7 +145,7 @@ final class Assignments {
                             written.position())
                     .withDetail("Column \"" + column.name() + "\" is a generated column.");
         }
-        if (column.identity() == Identity.ALWAYS) {
+        if (column.identity() == Identity.ALWAYS && binding.isForExecution()) {
             throw Errors.error(
                             ErrorCode.GENERATED_ALWAYS,
                             "column \"" + column.name() + "\" can only be updated to DEFAULT",
@@ -166,7 +169,7 @@ final class Assignments {
             int ordinal,
             DataStatement.Target written,
             Function<ExpressionBinder, Expr> valueOf) {
-        Expr column = changed.columns().get(ordinal).expr();
+        Expr column = changed.row().get(ordinal).expr();
         int before = -1;
         for (int i = 0; i < bound.size(); i++) {
             before = bound.get(i).position() == position ? i : before;

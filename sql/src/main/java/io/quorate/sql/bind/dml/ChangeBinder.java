@@ -12,6 +12,7 @@ import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.Selection;
 import io.quorate.sql.bind.query.Selection.Output;
 import io.quorate.sql.bind.query.Target;
+import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Place;
@@ -71,7 +72,7 @@ public final class ChangeBinder {
         List<Assignment> assignments =
                 new Assignments(
                                 binding,
-                                source.target(),
+                                new TargetNames(binding, update.target(), source.target()),
                                 source.scope(),
                                 source.scope().tables().getFirst())
                         .bind(update.assignments());
@@ -120,10 +121,12 @@ public final class ChangeBinder {
             @Nullable Expression where,
             Target.Verb verb) {
         Target changed = Targets.of(binding, queries, target.name(), verb).as(target);
+        TargetNames names = new TargetNames(binding, target.name(), changed);
+        names.record(target.alias() == null ? null : target.alias().name());
         CommonTables commonTables = new CommonTables(binding, queries, outer);
         Scope base = commonTables.define(with);
         FromBinder from = new FromBinder(binding, queries);
-        FromBinder.Item item = from.bind(changed.item(from, target.alias(), true), others, base);
+        FromBinder.Item item = from.bind(names.item(target.alias(), true), others, base);
         Scope scope = item.scope(base);
         Rel rel = item.rel();
         if (where != null) {

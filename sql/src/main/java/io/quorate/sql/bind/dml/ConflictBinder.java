@@ -15,6 +15,7 @@ import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
+import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
@@ -34,6 +35,7 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
+import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,17 +52,19 @@ final class ConflictBinder {
 
     private final Binding binding;
     private final QueryBinder queries;
+    private final TargetNames targetNames;
     private final Target changed;
     private final TableDescriptor table;
     private final Scope base;
 
     /// @param base with the common tables of the INSERT
-    ConflictBinder(Binding binding, QueryBinder queries, Target target, Scope base) {
+    ConflictBinder(Binding binding, QueryBinder queries, TargetNames names, Scope base) {
         this.base = base;
         this.binding = binding;
         this.queries = queries;
-        this.changed = target;
-        this.table = target.table();
+        this.targetNames = names;
+        this.changed = names.target();
+        this.table = changed.table();
     }
 
     /// Null without ON CONFLICT.
@@ -84,7 +88,7 @@ final class ConflictBinder {
                             Stream.concat(uniqueIndexes().stream(), table.exclusions().stream())
                                     .toList();
                     case ConflictTarget.Columns columns -> inferred(columns, insert.alias());
-                    case ConflictTarget.Constraint constraint -> List.of(named(constraint.name()));
+                    case ConflictTarget.Constraint constraint -> List.of(named(constraint));
                 };
         if (!clause.doNothing() && arbiters.stream().anyMatch(IndexDescriptor::isExclusion)) {
             throw new QuorateException(
@@ -117,7 +121,7 @@ final class ConflictBinder {
         }
         Scope scope = scope(insert, clause);
         List<Assignment> assignments =
-                new Assignments(binding, changed, scope, scope.tables().getFirst())
+                new Assignments(binding, targetNames, scope, scope.tables().getFirst())
                         .bind(clause.assignments());
         Expression where = clause.where();
         Expr condition =
@@ -165,9 +169,8 @@ final class ConflictBinder {
         FromBinder from = new FromBinder(binding, queries);
         Name alias = insert.alias();
         FromBinder.Item there =
-                changed.item(from, alias == null ? null : new TableAlias(alias, List.of()), false);
-        Name excluded = new Name("excluded", clause.position());
-        FromBinder.Item proposed = changed.item(from, new TableAlias(excluded, List.of()), false);
+                targetNames.item(alias == null ? null : new TableAlias(alias, List.of()), false);
+        FromBinder.Item proposed = targetNames.excluded(clause);
         return from.joined(JoinKind.INNER, there, proposed, Expr.Constant.TRUE).scope(base);
     }
 
@@ -189,6 +192,9 @@ final class ConflictBinder {
         }
         Expression where = target.where();
         List<Expr> given = where == null ? List.of() : Exprs.conjuncts(bindTarget(where, names));
+        if (!binding.isForExecution()) {
+            return List.of();
+        }
         Map<Integer, Expr> hidden = new HashMap<>();
         for (Assignment each : tableExpressions.generatedOf(table)) {
             if (table.columns().get(each.position()).isHidden()) {
@@ -242,7 +248,7 @@ final class ConflictBinder {
 
     /// The table's columns, under its name and under its alias.
     private Scope targetScope(@Nullable Name alias) {
-        FromBinder.Item item = changed.item(new FromBinder(binding, queries), null, false);
+        FromBinder.Item item = targetNames.item(null, false);
         Scope.Table named = item.tables().getFirst();
         List<Scope.Table> tables =
                 alias == null || alias.text().equals(named.alias())
@@ -272,10 +278,17 @@ final class ConflictBinder {
         }
     }
 
-    private IndexDescriptor named(Name name) {
+    private IndexDescriptor named(ConflictTarget.Constraint constraint) {
+        Name name = constraint.name();
         for (IndexDescriptor index : table.indexes()) {
-            if (name.text().equals(index.constraint())
+            if ((binding.readsBoundBody()
+                            ? index.oid() == BoundSql.constraintOid(constraint)
+                            : name.text().equals(index.constraint()))
                     && Hierarchy.isComplete(index, table, binding.context().schema())) {
+                binding.record(found -> {
+                    found.constraint(name, index);
+                    found.reliesOn(table, index);
+                });
                 return index;
             }
         }

@@ -1,5 +1,6 @@
 package io.quorate.sql.bind.dml;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.BoundStatement.BoundConflict;
 import io.quorate.sql.algebra.BoundStatement.BoundInsert;
@@ -14,6 +15,7 @@ import io.quorate.sql.bind.query.Selection;
 import io.quorate.sql.bind.query.Selection.Output;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
+import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
@@ -78,6 +80,8 @@ public final class InsertBinder {
         Target target =
                 Targets.of(binding, queries, insert.table(), Target.Verb.INSERT)
                         .withoutInheritors();
+        TargetNames names = new TargetNames(binding, insert.table(), target);
+        names.record(insert.alias());
         binding.needs(Right.INSERT, target.named().oid(), 0);
         TableDescriptor table = target.table();
         CommonTables commonTables = new CommonTables(binding, queries, outer);
@@ -102,7 +106,7 @@ public final class InsertBinder {
                                         values.position())
                                 : query(insert, source, target, scope);
         commonTables.sourceBound();
-        BoundConflict conflict = new ConflictBinder(binding, queries, target, scope).bind(insert);
+        BoundConflict conflict = new ConflictBinder(binding, queries, names, scope).bind(insert);
         List<Output> returning =
                 returning(insert, target, conflict != null && conflict.updates(), scope);
         BoundInsert bound =
@@ -160,11 +164,19 @@ public final class InsertBinder {
                 positions.add(target.position(i, Target.Verb.INSERT, insert.position()));
                 binding.needs(Right.INSERT, target.named().oid(), target.number(i));
             }
+            binding.record(found ->
+                    found.insertedColumns(
+                            Check.present(insert.source(), "values are given"),
+                            target.columns().stream()
+                                    .limit(given)
+                                    .map(column ->
+                                            new DataStatement.Target(
+                                                    new Name(column.name(), 0), List.of()))
+                                    .toList()));
         }
         for (DataStatement.Target written : insert.columns()) {
-            int position =
-                    target.position(
-                            target.ordinal(written), Target.Verb.INSERT, written.position());
+            int ordinal = new TargetNames(binding, insert.table(), target).ordinal(written);
+            int position = target.position(ordinal, Target.Verb.INSERT, written.position());
             if (written.accessors().isEmpty() && positions.contains(position)) {
                 throw Errors.error(
                         ErrorCode.DUPLICATE_COLUMN,
@@ -172,8 +184,7 @@ public final class InsertBinder {
                         written.position());
             }
             positions.add(position);
-            binding.needs(
-                    Right.INSERT, target.named().oid(), target.number(target.ordinal(written)));
+            binding.needs(Right.INSERT, target.named().oid(), target.number(ordinal));
         }
         return positions.stream().mapToInt(Integer::intValue).toArray();
     }
@@ -216,13 +227,20 @@ public final class InsertBinder {
         if (expression instanceof Expression.Default) {
             return null;
         }
-        Targets.refuseGenerated(column, insert.overriding(), expression.position());
+        Targets.refuseGenerated(column, overriding(insert), expression.position());
         if (column.identity() != Identity.NONE
-                && insert.overriding() == DataStatement.Overriding.USER_VALUE) {
+                && overriding(insert) == DataStatement.Overriding.USER_VALUE) {
             return null;
         }
         return coercer.toColumn(
                 expressions.bind(expression), column.type(), column.name(), expression.position());
+    }
+
+    /// A body that is being stored or shown binds the values of identity columns like any other.
+    private DataStatement.Overriding overriding(DataStatement.Insert insert) {
+        return binding.isForExecution()
+                ? insert.overriding()
+                : DataStatement.Overriding.SYSTEM_VALUE;
     }
 
     private Rel query(DataStatement.Insert insert, Query source, Target target, Scope scope) {
@@ -232,7 +250,7 @@ public final class InsertBinder {
         checkWidth(insert, target, bound.columns().size(), _ -> source.position());
         for (int i = 0; i < bound.columns().size(); i++) {
             Targets.refuseGenerated(
-                    table.columns().get(targets[i]), insert.overriding(), source.position());
+                    table.columns().get(targets[i]), overriding(insert), source.position());
         }
         Rel rel =
                 bound.coerced(i ->
@@ -321,10 +339,12 @@ public final class InsertBinder {
             DataStatement.Insert insert, Target target, boolean mayUpdate, Scope base) {
         Name alias = insert.alias();
         FromBinder.Item item =
-                target.item(
-                        new FromBinder(binding, queries),
-                        alias == null ? null : new TableExpression.TableAlias(alias, List.of()),
-                        false);
+                new TargetNames(binding, insert.table(), target)
+                        .item(
+                                alias == null
+                                        ? null
+                                        : new TableExpression.TableAlias(alias, List.of()),
+                                false);
         Scope scope =
                 item.withSystemColumn(
                                 SystemColumns.ofInsert(

@@ -11,6 +11,7 @@ import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.Target;
+import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
@@ -24,6 +25,7 @@ import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.Trees;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,12 +53,15 @@ public final class MergeBinder {
                     .withDetail("This operation is not supported for views.");
         }
         TableDescriptor table = changed.table();
+        TargetNames names = new TargetNames(binding, merge.target(), changed);
+        TableExpression.TableAlias alias = merge.table().alias();
+        names.record(alias == null ? null : alias.name());
         CommonTables commonTables =
                 new CommonTables(binding, queries, Scope.empty(new Closure(), List.of()));
         Scope base = commonTables.define(merge.with());
         FromBinder from = new FromBinder(binding, queries);
         FromBinder.Item source = from.leftOf(merge.source(), base);
-        FromBinder.Item target = changed.item(from, merge.table().alias(), true);
+        FromBinder.Item target = names.item(alias, true);
         refuseSameName(source, target.tables().getFirst().alias(), merge.source().position());
         Scope both = from.joined(JoinKind.INNER, source, target, Expr.Constant.TRUE).scope(base);
         Expr condition =
@@ -147,7 +152,11 @@ public final class MergeBinder {
         return switch (branch.action()) {
             case DataStatement.MergeAction.Update update ->
                     new MergeAction.Update(
-                            new Assignments(binding, target, scope, scope.tables().getLast())
+                            new Assignments(
+                                            binding,
+                                            new TargetNames(binding, merge.target(), target),
+                                            scope,
+                                            scope.tables().getLast())
                                     .bind(update.assignments()));
             case DataStatement.MergeAction.Delete delete -> {
                 binding.needs(Right.DELETE, target.named().oid(), 0);

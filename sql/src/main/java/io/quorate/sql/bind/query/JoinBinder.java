@@ -19,9 +19,12 @@ import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.stored.RangeEntry;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Binds JOIN with ON, USING and NATURAL.
 final class JoinBinder {
@@ -181,7 +184,7 @@ final class JoinBinder {
                             left.tableOid(),
                             left.number(),
                             left.table(),
-                            first == left.expr() ? left.origin() : null,
+                            first == left.expr() ? left.origin() : originOf(type, left),
                             declared);
             case RIGHT ->
                     new Scope.Column(
@@ -190,7 +193,7 @@ final class JoinBinder {
                             right.tableOid(),
                             right.number(),
                             right.table(),
-                            second == right.expr() ? right.origin() : null,
+                            second == right.expr() ? right.origin() : originOf(type, right),
                             declared);
             case FULL ->
                     new Scope.Column(
@@ -199,9 +202,15 @@ final class JoinBinder {
                             0,
                             0,
                             null,
-                            null,
+                            originOf(type, left, right),
                             declared);
         };
+    }
+
+    private RangeEntry.@Nullable Origin originOf(SqlType type, Scope.Column... inputs) {
+        return binding.resolution() == null
+                ? null
+                : RangeEntry.merged(Stream.of(inputs).map(Scope.Column::resolved).toList(), type);
     }
 
     private static Scope.Column only(List<Scope.Column> columns, Name name, String side) {

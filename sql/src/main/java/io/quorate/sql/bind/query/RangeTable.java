@@ -106,12 +106,17 @@ final class RangeTable {
                         table.alias(),
                         table.columns().stream().map(Scope.Column::resolved).toList());
         resolution.entry(element, entry);
+        return withOrigins(item, entry, element instanceof TableReference);
+    }
+
+    static Item withOrigins(Item item, RangeEntry entry, boolean isRelation) {
+        Scope.Table table = item.tables().getFirst();
         List<Scope.Column> columns = new ArrayList<>();
         for (Scope.Column column : table.columns()) {
             columns.add(column.withOrigin(new RangeEntry.Origin(entry, columns.size())));
         }
         // The whole row of a relation follows its columns, and so depends on none of them.
-        List<Scope.Column> row = element instanceof TableReference ? table.row() : columns;
+        List<Scope.Column> row = isRelation ? table.row() : columns;
         List<Scope.Column> hidden =
                 table.hidden().stream()
                         .map(column -> column.withOrigin(new RangeEntry.Origin(entry, -1)))

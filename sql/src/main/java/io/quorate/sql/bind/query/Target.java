@@ -14,14 +14,12 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -69,16 +67,12 @@ public record Target(
         return of(written, TableTrees.of(written, true, binding));
     }
 
-    /// A view whose INSTEAD OF trigger carries the change out; null if it has none for it.
+    /// A view whose INSTEAD OF trigger carries the change out.
     ///
-    /// @param outputs gives the columns of the view's query, which know their domains
-    static @Nullable Target ofTrigger(
-            ViewDescriptor view, Verb verb, Supplier<List<OutputColumn>> outputs) {
-        if (!view.hasInsteadTrigger(TriggerDescriptor.Event.valueOf(verb.event))) {
-            return null;
-        }
+    /// @param declared the columns of the view's query, which know their domains
+    static Target ofTrigger(ViewDescriptor view, List<OutputColumn> declared) {
         TableDescriptor plain = view.asTable();
-        List<OutputColumn> declared = outputs.get();
+
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : plain.columns()) {
             columns.add(column.withDomain(declared.get(columns.size()).declared().domain()));
@@ -199,7 +193,7 @@ public record Target(
     }
 
     /// Where the target's column stands among those that can be named.
-    public int ordinal(DataStatement.Target written) {
+    int ordinal(DataStatement.Target written) {
         String name = written.column().text();
         for (int i = 0; i < columns.size(); i++) {
             if (columns.get(i).name().equals(name)) {

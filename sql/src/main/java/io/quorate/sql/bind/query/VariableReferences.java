@@ -1,5 +1,6 @@
 package io.quorate.sql.bind.query;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
@@ -10,7 +11,9 @@ import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.nested.Variables.Variable;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.RowTypes;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +36,9 @@ final class VariableReferences {
     static @Nullable VariableReferences of(ExpressionBinder expressions) {
         Binding binding = expressions.binding();
         Variables variables = binding.parameters().variables();
-        return variables == null || binding.readsStoredQuery() || expressions.place().isDefinition()
+        return variables == null
+                        || (binding.readsStoredQuery() && !binding.readsBoundBody())
+                        || expressions.place().isDefinition()
                 ? null
                 : new VariableReferences(binding, variables, expressions.scope());
     }
@@ -50,19 +55,24 @@ final class VariableReferences {
     /// The variable or the column that a name means; null for neither.
     Scope.@Nullable Column lookup(
             Expression.ColumnReference reference, Supplier<Scope.@Nullable Column> columns) {
+        if (binding.readsBoundBody()) {
+            return columns.get();
+        }
         List<String> name = reference.parts();
         Variable variable = variables.find(name, false);
         if (variable == null) {
             Scope.Column column = columns.get();
             variable = column == null ? variables.find(name, true) : null;
-            return variable == null ? column : columnOf(reference.last(), variable);
+            return variable == null
+                    ? column
+                    : columnOf(reference.last(), recorded(reference, variable));
         }
         if (variables.precedence() == Variables.Precedence.VARIABLE) {
-            return columnOf(reference.last(), variable);
+            return columnOf(reference.last(), recorded(reference, variable));
         }
         Scope.Column column = columnIfAny(columns);
         if (column == null && (name.size() > 1 || !isTable(name, reference.position()))) {
-            return columnOf(reference.last(), variable);
+            return columnOf(reference.last(), recorded(reference, variable));
         }
         if (variables.precedence() == Variables.Precedence.NEITHER) {
             throw ambiguous(String.join(".", name), reference.position());
@@ -126,20 +136,37 @@ final class VariableReferences {
 
     private @Nullable Variable recordOf(Expression.Star star) {
         List<String> name = star.qualifier();
-        Variable record = name.isEmpty() ? null : variables.find(name, false);
+        Variable record =
+                name.isEmpty() || binding.readsBoundBody() ? null : variables.find(name, false);
         if (record == null
                 || record.field() != Variable.WHOLE
                 || record.type().kind() != TypeKind.RECORD) {
             return null;
         }
         if (!isTable(name, star.position())) {
-            return record;
+            return recorded(star, record);
         }
         return switch (variables.precedence()) {
             case VARIABLE -> record;
             case COLUMN -> null;
             case NEITHER -> throw ambiguous(String.join(".", name) + ".*", star.position());
         };
+    }
+
+    /// Records the parameter of a body that is being stored, which refers to it by number.
+    private Variable recorded(Expression reference, Variable variable) {
+        binding.record(found -> {
+            int number = variable.slot() + 1;
+            SqlType type = Check.present(variables.find(number), "it is a parameter").type();
+            found.parameter(
+                    reference,
+                    number,
+                    variable.field() == Variable.WHOLE
+                            ? null
+                            : new BoundSql.FieldId(
+                                    type.oid(), type.fields().get(variable.field()).number()));
+        });
+        return variable;
     }
 
     private boolean isTable(List<String> name, int position) {

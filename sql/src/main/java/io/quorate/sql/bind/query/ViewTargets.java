@@ -17,6 +17,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.CheckOption;
 import io.quorate.sql.parse.Parser;
@@ -50,10 +51,8 @@ public final class ViewTargets {
     }
 
     private Found find(ViewDescriptor view, Target.@Nullable Verb verb, int position) {
-        Target triggered =
-                verb == null ? null : Target.ofTrigger(view, verb, () -> outputsOf(view, position));
-        if (triggered != null) {
-            return new Found(triggered, null, "");
+        if (verb != null && view.hasInsteadTrigger(TriggerDescriptor.Event.valueOf(verb.event))) {
+            return new Found(Target.ofTrigger(view, outputsOf(view, position)), null, "");
         }
         Query query = (Query) Parser.parseStatement(view.query().sql());
         String shape = shapeThatRefuses(query);
@@ -210,6 +209,9 @@ public final class ViewTargets {
         Target target = found.target();
         if (target != null) {
             return target;
+        }
+        if (!binding.isForExecution()) {
+            return Target.ofTrigger(view, outputsOf(view, position));
         }
         ViewDescriptor refused = found.refused();
         throw Errors.error(

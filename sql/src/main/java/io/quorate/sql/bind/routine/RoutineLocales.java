@@ -71,7 +71,7 @@ final class RoutineLocales {
         switch (routine.body()) {
             case RoutineDescriptor.Source source -> words.addAll(wordsOf(source.text()));
             case RoutineDescriptor.Standard standard -> {
-                standard.statements().forEach(sql -> words.addAll(wordsOf(sql)));
+                standard.texts().forEach(sql -> words.addAll(wordsOf(sql)));
                 standard.uses().forEach(use -> words.add(Long.toString(use.object())));
             }
             case RoutineDescriptor.Aggregation steps -> {

@@ -64,6 +64,7 @@ public final class Binding {
     private boolean hasCollations;
     private boolean readsOlderText;
     private boolean bindsNewDefinition;
+    private boolean readsBoundBody;
 
     /// The routines whose bodies are being bound in place of their calls.
     private List<Long> inlined = List.of();
@@ -122,20 +123,26 @@ public final class Binding {
     }
 
     /// For the body of a routine that is inlined. Its names are resolved along the statement's search path, even inside a view.
-    private Binding(Binding caller, long routine) {
+    private Binding(Binding caller, RoutineDescriptor routine) {
         Binding statement = caller.statement();
         this.functions = caller.functions;
-        this.context = statement.context;
+        this.readsBoundBody = routine.hasBoundBody();
+        BindContext session = statement.context;
+        this.context =
+                readsBoundBody
+                        ? new BindContext(
+                                session.schema(), List.of(), session.format(), session.role())
+                        : session;
         this.parameters = new ParameterTypes(List.of());
         this.literals = OpenLiterals.none();
         this.view = null;
         this.outer = caller;
         this.privileges = caller.privileges;
-        this.inlined = Stream.concat(caller.inlined.stream(), Stream.of(routine)).toList();
+        this.inlined = Stream.concat(caller.inlined.stream(), Stream.of(routine.oid())).toList();
     }
 
     public Binding ofInlined(RoutineDescriptor routine) {
-        return new Binding(this, routine.oid());
+        return new Binding(this, routine);
     }
 
     /// The oids of the routines in whose bodies it is.
@@ -160,6 +167,23 @@ public final class Binding {
 
     public Binding ofStored(StoredQuery query) {
         return new Binding(this, query, null);
+    }
+
+    /// For a statement of a routine's bound body. Unlike a view it has parameters, and may change rows.
+    public Binding ofBody(StoredQuery statement) {
+        Binding inner = ofStored(statement);
+        inner.readsBoundBody = true;
+        return inner;
+    }
+
+    public boolean readsBoundBody() {
+        return readsBoundBody;
+    }
+
+    /// False while a definition is only being stored or shown. It then needs no index for ON CONFLICT and no trigger of a
+    /// view, which a dump creates later, and may set identity columns.
+    public boolean isForExecution() {
+        return resolution == null;
     }
 
     /// The policies that limit the rows of a table; null if there is no limit.
@@ -239,7 +263,7 @@ public final class Binding {
 
     /// Whether the text comes from the catalog, where it must mean what it did when it was stored.
     public boolean readsStoredQuery() {
-        return (outer != null && inlined.isEmpty()) || readsOlderText;
+        return (outer != null && inlined.isEmpty()) || readsBoundBody || readsOlderText;
     }
 
     /// Whether the text is a definition, stored or on its way there.
@@ -310,7 +334,8 @@ public final class Binding {
 
     /// Notes a relation that was found by its name.
     public void names(Relation relation) {
-        privileges.relation(relation, view == null && secured == null, context.schema());
+        privileges.relation(
+                relation, view == null && secured == null && !readsBoundBody, context.schema());
     }
 
     /// Notes that the statement, or the view being bound, needs a right. Does nothing for what is no named relation.

@@ -156,6 +156,7 @@ public final class Grouping {
                         && !binding.context().schema().childrenOf(descriptor).isEmpty()) {
                     inherited.computeIfAbsent(key, _ -> new ArrayList<>()).add(groups.size());
                 }
+                binding.record(found -> found.reliesOn(descriptor, descriptor.primary()));
                 groups.add(column);
                 return true;
             }

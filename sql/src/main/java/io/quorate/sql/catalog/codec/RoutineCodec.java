@@ -15,7 +15,9 @@ import io.quorate.sql.catalog.RoutineDescriptor.Setting;
 import io.quorate.sql.catalog.RoutineDescriptor.Source;
 import io.quorate.sql.catalog.RoutineDescriptor.Standard;
 import io.quorate.sql.catalog.RoutineDescriptor.Use;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.function.Volatility;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Routines as bytes, in the versions of [DescriptorCodec].
@@ -23,6 +25,7 @@ public final class RoutineCodec {
     private static final int SOURCE = 1;
     private static final int STANDARD = 2;
     private static final int AGGREGATION = 3;
+    private static final int BOUND = 4;
 
     private RoutineCodec() {}
 
@@ -75,10 +78,14 @@ public final class RoutineCodec {
                 out.putString(source.text());
             }
             case Standard standard -> {
-                out.putByte(STANDARD);
+                out.putByte(standard.isBound() ? BOUND : STANDARD);
                 out.putBoolean(standard.isReturn());
                 DescriptorCodec.writeList(
-                        standard.statements(), out, (text, to) -> to.putString(text));
+                        standard.statements(),
+                        out,
+                        standard.isBound()
+                                ? StoredQueryCodec::write
+                                : (text, to) -> to.putString(text.sql()));
                 DescriptorCodec.writeList(
                         standard.uses(),
                         out,
@@ -103,10 +110,20 @@ public final class RoutineCodec {
         int form = in.getByte();
         return switch (form) {
             case SOURCE -> new Source(in.getString(), in.getString());
-            case STANDARD ->
+            case STANDARD, BOUND ->
                     new Standard(
                             in.getBoolean(),
-                            DescriptorCodec.readList(in, ByteReader::getString),
+                            form == BOUND,
+                            DescriptorCodec.readList(
+                                    in,
+                                    each ->
+                                            form == BOUND
+                                                    ? StoredQueryCodec.read(
+                                                            each, DescriptorCodec.BOUND_SINCE)
+                                                    : new StoredQuery(
+                                                            each.getString(),
+                                                            List.of(),
+                                                            List.of())),
                             DescriptorCodec.readList(
                                     in, each -> new Use(each.getVarLong(), each.getVarInt())));
             case AGGREGATION ->

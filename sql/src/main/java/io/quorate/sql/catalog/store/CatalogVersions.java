@@ -127,6 +127,7 @@ public final class CatalogVersions {
 
     private void add(RoutineDescriptor routine) {
         required.add(ClusterFeature.ROUTINES.since(), ClusterFeature.ROUTINES.description());
+        required.addIf(routine.hasBoundBody(), ClusterFeature.BOUND_BODIES);
         addType(routine.typeOid());
         routine.parameters().forEach(parameter -> addType(parameter.typeOid()));
         if (routine.body() instanceof RoutineDescriptor.Aggregation steps) {

@@ -28,9 +28,13 @@ import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.ExtensionType;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.stored.BoundIds;
 import io.quorate.sql.stored.Dependencies;
@@ -57,6 +61,7 @@ final class Prerequisites {
     private final Schema past;
     private final Schema live;
     private final Counterparts counterparts;
+    private final DdlSession session;
 
     /// The oids of the tables and sequences that are restored anyway.
     private final Set<Long> restored;
@@ -80,6 +85,7 @@ final class Prerequisites {
     /// @param objects the tables and sequences to restore
     Prerequisites(RestoreSource source, SchemaObjects objects, DdlSession session) {
         this.source = source;
+        this.session = session;
         past = source.schema();
         live = session.changes().known();
         counterparts = new Counterparts(source, live);
@@ -233,8 +239,38 @@ final class Prerequisites {
             use(routine.oid(), now.oid());
         } else if (isRequired) {
             settled.add(routine.oid());
-            missing = missing.with(routine);
-            need(Dependencies.of(routine, past), true);
+            RoutineDescriptor bound = StandardBodies.upgraded(routine, past, session);
+            missing = missing.with(bound);
+            need(Dependencies.of(bound, past), true);
+            if (bound.body() instanceof RoutineDescriptor.Standard body && !body.isBound()) {
+                refuseCapture(body);
+            }
+        }
+    }
+
+    /// A column that a live relation has gained could take over a name in a body that is stored as text.
+    private void refuseCapture(RoutineDescriptor.Standard body) {
+        Set<String> names = new HashSet<>();
+        for (String text : body.texts()) {
+            Trees.walk(
+                    Parser.parseStatement(text),
+                    node -> {
+                        if (node instanceof Expression.ColumnReference column) {
+                            names.add(column.last());
+                        }
+                    });
+        }
+        for (RoutineDescriptor.Use use : body.uses()) {
+            Relation old = past.relation(use.object());
+            Relation now = old == null ? null : counterparts.of(old);
+            if (old != null && now != null) {
+                List<String> known = old.columns().stream().map(RelationColumn::name).toList();
+                if (now.columns().stream()
+                        .map(RelationColumn::name)
+                        .anyMatch(name -> names.contains(name) && !known.contains(name))) {
+                    throw changed(old.kind(), old.name());
+                }
+            }
         }
     }
 

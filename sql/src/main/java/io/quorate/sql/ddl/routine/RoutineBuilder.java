@@ -109,7 +109,7 @@ final class RoutineBuilder {
         if (RoutineDescriptor.PLPGSQL.equals(language)) {
             throw invalid("inline SQL function body only valid for language SQL");
         }
-        return new RoutineDescriptor.Standard(standard.isReturn(), List.of(), List.of());
+        return new RoutineDescriptor.Standard(standard.isReturn(), false, List.of(), List.of());
     }
 
     List<Parameter> parameters(List<RoutineCommand.Parameter> written, Kind kind) {

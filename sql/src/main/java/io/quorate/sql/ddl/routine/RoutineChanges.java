@@ -63,8 +63,7 @@ public final class RoutineChanges {
                             routine.withBody(StandardBodies.bound(routine, create.body(), session));
                     changes.put(routine);
                 }
-                if (create.body() != null
-                        || session.setting("check_function_bodies").equals("on")) {
+                if (session.setting("check_function_bodies").equals("on")) {
                     session.validate(routine);
                 }
                 return "CREATE " + create.kind().sql();

@@ -2,58 +2,51 @@ package io.quorate.sql.ddl.routine;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.bind.DefinitionBinder;
+import io.quorate.sql.bind.BodyBinder;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Standard;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.nested.Variables;
-import io.quorate.sql.parse.Parser;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
-import io.quorate.sql.routine.ParameterVariables;
-import io.quorate.sql.routine.TypedRoutine;
-import io.quorate.sql.type.ExtensionTypes;
+import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.stored.Sources;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Binds `RETURN` and `BEGIN ATOMIC` bodies, and keeps later schema changes from altering what they mean.
 public final class StandardBodies {
-    /// Lower oids are those of built-in objects.
-    private static final long FIRST_ASSIGNED = 16_384;
 
     private StandardBodies() {}
 
     static Standard bound(
             RoutineDescriptor routine, RoutineCommand.StandardBody body, RoutineSession session) {
-        Schema schema = session.changes().known();
-        Variables parameters =
-                new ParameterVariables(
-                        TypedRoutine.declared(routine, schema, List.of()), new Object[0]);
-        List<String> statements = new ArrayList<>();
-        Set<RoutineDescriptor.Use> uses = new LinkedHashSet<>();
+
         for (Statement statement : body.statements()) {
             if (!(statement instanceof Query || statement instanceof DataStatement)) {
                 throw DdlErrors.unsupported(
                         "a utility statement in an unquoted SQL function body",
                         statement.position());
             }
-            DefinitionBinder.BoundBody bound = session.definitions().body(statement, parameters);
-            statements.add(bound.text());
-            bound.targets().stream()
-                    .filter(target ->
-                            (target.oid() >= FIRST_ASSIGNED || ExtensionTypes.has(target.oid()))
-                                    && target.oid() != routine.oid())
-                    .forEach(target ->
-                            uses.add(new RoutineDescriptor.Use(target.oid(), target.column())));
         }
-        if (uses.stream()
+        Standard stored =
+                session.definitions().bodyOf(routine).define(body.isReturn(), body.statements());
+        if (stored.uses().stream()
                 .anyMatch(use ->
                         session.changes().temporary().hasRelation(use.object())
                                 || session.changes()
@@ -64,58 +57,153 @@ public final class StandardBodies {
                                         .containsKey(use.object()))) {
             throw DdlErrors.unsupported("a temporary object in an unquoted SQL function body", 0);
         }
-        return new Standard(body.isReturn(), statements, List.copyOf(uses));
+        return stored;
     }
 
-    /// Runs after a statement that may have changed relations or types. Throws 0A000 if a body that uses one of them would
-    /// now fail, or mean other objects.
+    /// The routine with its text body bound to a schema. Unchanged if it has none, if that does not bind, or if the cluster
+    /// cannot store the result yet.
+    public static RoutineDescriptor upgraded(
+            RoutineDescriptor routine, Schema schema, DdlSession session) {
+        BodyBinder binder = session.definitionsIn(schema).bodyOf(routine);
+        // A partition that is stored inside its parent changes its column numbers when it moves.
+        return routine.body() instanceof Standard body
+                        && !body.isBound()
+                        && binder.storesBound()
+                        && body.uses().stream()
+                                .noneMatch(use ->
+                                        schema.relation(use.object()) instanceof TablePart
+                                                && !(session.changes()
+                                                                .known()
+                                                                .relation(use.object())
+                                                        instanceof TablePart))
+                ? ifBinds(() -> routine.withBody(binder.upgraded(body)), routine)
+                : routine;
+    }
+
+    /// Runs after a statement that may have changed relations or types. A text body whose names would now mean something
+    /// else is bound to what they meant before. Throws 0A000 if that is not possible, or if a body no longer binds, say to
+    /// the new type of a column.
     ///
     /// @param before the schema as the statement found it
-    public static void requireIntact(Schema before, RoutineSession session) {
+    public static void keepMeaning(Schema before, DdlSession session) {
         Schema after = session.changes().known();
         if (after == before || after.routines().isEmpty()) {
             return;
         }
+        for (RoutineDescriptor routine : affected(before, after)) {
+            if (!(routine.body() instanceof Standard old)) {
+                continue;
+            }
+            BodyBinder binder = session.definitions().bodyOf(routine);
+            if (!old.isBound()
+                    && isIntact(old, binder, session.definitionsIn(before).bodyOf(routine))) {
+                continue;
+            }
+            Standard body = (Standard) upgraded(routine, before, session).body();
+            Standard kept = body.isBound() ? fitted(routine, body, before, session) : null;
+            if (kept == null) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "cannot make this change because the body of "
+                                        + session.described(routine)
+                                        + " depends on what it alters")
+                        .withHint(
+                                binder.storesBound()
+                                        ? "Drop the function, and create it again afterwards."
+                                        : "Upgrade all nodes first, or drop the function and create it again afterwards.");
+            }
+            if (!kept.equals(old)) {
+                session.changes().put(routine.withBody(kept));
+            }
+        }
+    }
+
+    private static Set<RoutineDescriptor> affected(Schema before, Schema after) {
         Set<RoutineDescriptor> users = new LinkedHashSet<>();
         SchemaObjects old = before.objects();
         SchemaObjects now = after.objects();
         Stream.of(
                         now.tables().changesSince(old.tables()),
                         now.views().changesSince(old.views()),
+                        now.sequences().changesSince(old.sequences()),
                         now.types().changesSince(old.types()))
                 .flatMap(List::stream)
                 .filter(change -> change.before() != null)
                 .forEach(change ->
                         users.addAll(after.mentioning(change.key(), RoutineDescriptor.class)));
-        for (RoutineDescriptor routine : users) {
-            if (routine.body() instanceof Standard body && !isIntact(routine, body, session)) {
-                throw new QuorateException(
-                                ErrorCode.FEATURE_NOT_SUPPORTED,
-                                "cannot make this change because the body of "
-                                        + session.described(routine)
-                                        + " depends on what it alters")
-                        .withHint("Drop the function, and create it again afterwards.");
+        // The labels of an enum are not in the descriptors that use it.
+        for (PersistentTreeMap.Change<Long, TypeDescriptor> change :
+                now.types().changesSince(old.types())) {
+            if (change.before() instanceof TypeDescriptor.EnumType type) {
+                after.routines().stream()
+                        .filter(routine -> !routine.hasBoundBody() && namesLabel(routine, type))
+                        .forEach(users::add);
             }
         }
+        // A text body also reaches columns and labels through the result of a routine that it
+        // calls.
+        for (RoutineDescriptor callee : List.copyOf(users)) {
+            after.mentioning(callee.oid(), RoutineDescriptor.class).stream()
+                    .filter(caller -> !caller.hasBoundBody())
+                    .forEach(users::add);
+        }
+        return users;
     }
 
-    private static boolean isIntact(
-            RoutineDescriptor routine, Standard body, RoutineSession session) {
+    private static boolean namesLabel(RoutineDescriptor routine, TypeDescriptor.EnumType type) {
+        return routine.body() instanceof Standard body
+                && type.labels().stream()
+                        .map(label -> label.text().replace("'", "''"))
+                        .anyMatch(label ->
+                                body.texts().stream().anyMatch(text -> text.contains(label)));
+    }
+
+    /// A body that did not bind before has no meaning to keep.
+    private static boolean isIntact(Standard text, BodyBinder binder, BodyBinder before) {
+        return ifBinds(() -> binder.keepsUses(text) && binder.returnsDeclaredType(text), false)
+                && ifBinds(() -> binder.resolvesAs(before, text), true);
+    }
+
+    /// The body, with a `*` extended by the columns that the routine's result type has gained. Null if it no longer binds,
+    /// or if the change gives the last statement a wrong type.
+    /// If the result type itself changes otherwise, calls fail, as in PostgreSQL.
+    private static @Nullable Standard fitted(
+            RoutineDescriptor routine, Standard body, Schema before, DdlSession session) {
+        Schema after = session.changes().known();
+        BodyBinder binder = session.definitions().bodyOf(routine);
+        Optional<Boolean> fits =
+                ifBinds(() -> Optional.of(binder.returnsDeclaredType(body)), Optional.empty());
+        if (fits.isEmpty()) {
+            return null;
+        }
+        if (fits.get()
+                || !ifBinds(
+                        () ->
+                                session.definitionsIn(before)
+                                        .bodyOf(routine)
+                                        .returnsDeclaredType(body),
+                        true)) {
+            return body;
+        }
+        if (RoutineTypes.of(routine.typeOid(), before)
+                .equals(RoutineTypes.of(routine.typeOid(), after))) {
+            return null;
+        }
+        List<StoredQuery> statements = new ArrayList<>(body.statements());
+        statements.add(Sources.widened(statements.removeLast(), before, after));
+        Standard widened = Dependencies.withStatements(body, statements, 0, after);
+        return ifBinds(() -> binder.returnsDeclaredType(widened), false) ? widened : body;
+    }
+
+    /// Returns `otherwise` after an error in the body. Any other error, such as a cancel, ends the statement.
+    private static <T> T ifBinds(Supplier<T> work, T otherwise) {
         try {
-            List<Statement> statements =
-                    body.statements().stream().map(Parser::parseStatement).toList();
-            Standard again =
-                    bound(
-                            routine,
-                            new RoutineCommand.StandardBody(body.isReturn(), statements),
-                            session);
-            session.validate(routine);
-            return again.uses().containsAll(body.uses());
+            return work.get();
         } catch (QuorateException error) {
             if (!error.code().sqlState().matches("42...|22...|0A000|3F000")) {
                 throw error;
             }
-            return false;
+            return otherwise;
         }
     }
 }

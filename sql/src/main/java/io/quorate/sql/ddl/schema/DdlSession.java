@@ -113,6 +113,9 @@ public interface DdlSession {
     /// As [#definitions()], with another search path.
     DefinitionBinder definitions(List<String> searchPath);
 
+    /// As [#definitions()], against another version of the schema.
+    DefinitionBinder definitionsIn(Schema schema);
+
     /// Throws 55006 where deferred constraints still have to look at rows of the table.
     ///
     /// @param command that would change it

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
@@ -44,11 +45,25 @@ public final class ViewDependencies {
         return false;
     }
 
-    /// Makes the views and policies that read a relation read its successor, whose columns have the same names. Attaching
+    /// Makes the views, policies and bound bodies that read a relation read its successor, whose columns have the same names. Attaching
     /// and detaching partitions changes oids and column numbers.
     public static void redirect(Relation from, Relation to, DdlSession session) {
         SchemaTransaction changes = session.changes();
         redirectPolicies(from, to, changes);
+        for (RoutineDescriptor routine :
+                changes.known().mentioning(from.oid(), RoutineDescriptor.class)) {
+            if (routine.body() instanceof RoutineDescriptor.Standard body && body.isBound()) {
+                List<StoredQuery> statements =
+                        body.statements().stream()
+                                .map(each -> Sources.redirected(each, from, to))
+                                .toList();
+                long owner = from instanceof TablePart part ? part.table().oid() : from.oid();
+                changes.put(
+                        routine.withBody(
+                                Dependencies.withStatements(
+                                        body, statements, owner, changes.known())));
+            }
+        }
         for (Derived reader : readersOf(from.oid(), 0, changes.known())) {
             StoredQuery query = Sources.redirected(reader.query(), from, to);
             if (reader.relation() instanceof ViewDescriptor view) {

@@ -273,6 +273,12 @@ public final class Dependents {
                 found.add(reference, "index " + session.shown(table.schema(), index.name()));
             }
         }
+        if (index.constraint() != null) {
+            String constraint =
+                    "constraint " + index.constraint() + " on table " + session.shown(table);
+            routinesUsing(new Dependencies.Target(index.oid(), 0), schema)
+                    .forEach(routine -> found.add(routine, constraint));
+        }
         found.addUsers(index.oid(), 0, "index " + session.shown(table.schema(), index.name()));
         return found;
     }

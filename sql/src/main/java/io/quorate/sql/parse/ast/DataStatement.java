@@ -7,6 +7,16 @@ import org.jspecify.annotations.Nullable;
 public sealed interface DataStatement extends Statement {
     @Nullable With with();
 
+    /// The relation that it changes.
+    default QualifiedName target() {
+        return switch (this) {
+            case Insert insert -> insert.table();
+            case Update update -> update.table().name();
+            case Delete delete -> delete.table().name();
+            case Merge merge -> merge.table().name();
+        };
+    }
+
     /// @param columns empty if not written: all of the table, in order
     /// @param source null for DEFAULT VALUES; rows of VALUES may hold [Expression.Default]
     /// @param onConflict null unless written
@@ -24,6 +34,19 @@ public sealed interface DataStatement extends Statement {
         public Insert {
             columns = List.copyOf(columns);
             returning = List.copyOf(returning);
+        }
+
+        public Insert into(@Nullable Name newAlias, List<Target> newColumns) {
+            return new Insert(
+                    with,
+                    table,
+                    newAlias,
+                    newColumns,
+                    overriding,
+                    source,
+                    onConflict,
+                    returning,
+                    position);
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TypeName;
 
 /// The door of the printers: SQL text that parses to the same tree. Operators are bracketed, so
@@ -29,6 +30,11 @@ public final class AstPrinter {
         Printer printer = new Printer();
         printer.data.print(statement);
         return printer.text();
+    }
+
+    /// A query or a change of rows.
+    public static String statement(Statement statement) {
+        return statement instanceof Query query ? query(query) : data((DataStatement) statement);
     }
 
     public static String type(TypeName type) {

@@ -15,6 +15,7 @@ import io.quorate.sql.bind.ProcedureCall;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -162,6 +163,11 @@ final class Body implements BodyRunner {
     @Override
     public BodyStatement prepareRereadingLiterals(String text, Statement tree) {
         return prepare(text, tree).rereadingLiterals();
+    }
+
+    @Override
+    public BodyStatement prepareBound(StoredQuery statement) {
+        return prepare(statement.sql(), Parser.parseStatement(statement.sql())).storedAs(statement);
     }
 
     @Override

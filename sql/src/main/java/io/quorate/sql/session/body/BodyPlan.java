@@ -8,6 +8,7 @@ import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads.Recorded;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.nested.BodyExpression;
 import io.quorate.sql.nested.BodyStatement;
@@ -35,6 +36,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
     private final Statement tree;
     private final @Nullable Part part;
     private boolean rereadsLiterals;
+    private @Nullable StoredQuery stored;
     private @Nullable Bound bound;
     private @Nullable BodyType lastType;
 
@@ -67,6 +69,12 @@ final class BodyPlan implements BodyStatement, BodyExpression {
     /// Has it bound again whenever a literal such as `'now'` would get another value.
     BodyPlan rereadingLiterals() {
         rereadsLiterals = true;
+        return this;
+    }
+
+    /// Has its names resolved against the range table of a bound statement.
+    BodyPlan storedAs(StoredQuery statement) {
+        stored = statement;
         return this;
     }
 
@@ -109,16 +117,18 @@ final class BodyPlan implements BodyStatement, BodyExpression {
                         tree,
                         schema,
                         (binder, context) ->
-                                part == null
-                                        ? binder.bindWithPrivileges(
-                                                tree, context, parameters, literals)
-                                        : binder.bindAssignment(
-                                                part.variable(),
-                                                part.target(),
-                                                part.value(),
-                                                context,
-                                                parameters.get(),
-                                                literals));
+                                stored != null
+                                        ? binder.bindBody(stored, tree, context, parameters.get())
+                                        : part == null
+                                                ? binder.bindWithPrivileges(
+                                                        tree, context, parameters, literals)
+                                                : binder.bindAssignment(
+                                                        part.variable(),
+                                                        part.target(),
+                                                        part.value(),
+                                                        context,
+                                                        parameters.get(),
+                                                        literals));
         known = new Bound(tree, recorded, path, used, literals.typed());
         bound = known;
         return known;

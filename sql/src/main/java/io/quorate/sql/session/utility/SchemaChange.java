@@ -426,7 +426,15 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public DefinitionBinder definitions(List<String> searchPath) {
-        Schema schema = changes().known();
+        return definitions(changes().known(), searchPath);
+    }
+
+    @Override
+    public DefinitionBinder definitionsIn(Schema schema) {
+        return definitions(schema, searchPath());
+    }
+
+    private DefinitionBinder definitions(Schema schema, List<String> searchPath) {
         SessionFormat format =
                 session.format().withNames(services.catalogFunctions().names(schema, searchPath));
         return services.binder()

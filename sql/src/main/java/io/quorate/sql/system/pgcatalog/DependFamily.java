@@ -290,6 +290,14 @@ public final class DependFamily {
                 onType(self, oid);
             }
         }
+        for (Dependencies.Target target : List.copyOf(targets)) {
+            TableDescriptor table = schema.tableWithPart(target.oid());
+            IndexDescriptor index = table == null ? null : table.index(target.oid());
+            if (index != null && index.constraint() != null) {
+                targets.remove(target);
+                add(self, constraint(index.oid()), NORMAL);
+            }
+        }
         onTargets(self, targets);
     }
 

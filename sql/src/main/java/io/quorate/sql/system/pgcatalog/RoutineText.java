@@ -13,7 +13,6 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
-import io.quorate.sql.stored.BoundBodies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.List;
@@ -107,15 +106,14 @@ public record RoutineText(RoutineDescriptor routine, Definitions definitions) {
         if (!(routine.body() instanceof RoutineDescriptor.Standard body)) {
             return null;
         }
-        List<Statement> statements =
-                body.statements().stream().map(definitions.stored()::deparseBody).toList();
+        List<Statement> statements = definitions.stored().bodyOf(routine).deparse(body);
         if (body.isReturn()
                 && statements.getFirst() instanceof Query query
                 && query.body() instanceof Query.Select select) {
             return "RETURN " + AstPrinter.definition(select.items().getFirst().expression(), false);
         }
         return statements.stream()
-                .map(each -> " " + BoundBodies.print(each) + ";\n")
+                .map(each -> " " + AstPrinter.statement(each) + ";\n")
                 .collect(Collectors.joining("", "BEGIN ATOMIC\n", "END"));
     }
 

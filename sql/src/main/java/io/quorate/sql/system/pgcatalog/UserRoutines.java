@@ -54,7 +54,7 @@ final class UserRoutines {
                                                 ? Oids.SQL_LANGUAGE
                                                 : Oids.PLPGSQL_LANGUAGE);
                 case RoutineDescriptor.Standard standard ->
-                        row.set("prosqlbody", String.join("; ", standard.statements()))
+                        row.set("prosqlbody", String.join("; ", standard.texts()))
                                 .set("prolang", Oids.SQL_LANGUAGE);
                 case RoutineDescriptor.Aggregation _ ->
                         row.set("prosrc", "aggregate_dummy").set("prolang", Oids.INTERNAL_LANGUAGE);

@@ -18,13 +18,19 @@ import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.print.AstPrinter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 
-/// The statements of a `RETURN` or `BEGIN ATOMIC` body as they are stored. Routines, types and `reg…` constants are bound
-/// to their oids. Relations are only qualified, so that a statement runs like any other; they cannot be renamed under it.
-public final class BoundBodies {
+/// The form in which cluster version 3 stores the statements of a `RETURN` or `BEGIN ATOMIC` body. Routines, types and
+/// `reg…` constants are oids. Relations and columns are names, which each call resolves again.
+public final class TextBodies {
     private final Resolution resolution;
     private final Schema schema;
     private final List<String> searchPath;
@@ -33,7 +39,7 @@ public final class BoundBodies {
     /// @param relations the oids of those that it names
     public record Stored(String text, Set<Long> relations) {}
 
-    private BoundBodies(Resolution resolution, Schema schema, List<String> searchPath) {
+    private TextBodies(Resolution resolution, Schema schema, List<String> searchPath) {
         this.resolution = resolution;
         this.schema = schema;
         this.searchPath = searchPath;
@@ -42,14 +48,50 @@ public final class BoundBodies {
     /// @param statement a query or a change of rows, with what binding it found
     public static Stored write(
             Statement statement, Resolution resolution, Schema schema, List<String> searchPath) {
-        BoundBodies writer = new BoundBodies(resolution, schema, searchPath);
-        return new Stored(print((Statement) writer.visit(statement)), writer.relations);
+        TextBodies writer = new TextBodies(resolution, schema, searchPath);
+        return new Stored(
+                AstPrinter.statement((Statement) writer.visit(statement)), writer.relations);
     }
 
-    public static String print(Statement statement) {
-        return statement instanceof Query query
-                ? AstPrinter.query(query)
-                : AstPrinter.data((DataStatement) statement);
+    /// Whether each name of a statement means the same in two schemas. A `*` may gain columns if no output moves.
+    public static boolean resolvesAlike(Statement statement, Resolution before, Resolution after) {
+        List<Node> nodes = new ArrayList<>();
+        Trees.walk(statement, nodes::add);
+        Map<RangeEntry, RangeEntry> successors = new IdentityHashMap<>();
+        Set<Node> lastOutputs = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (Node node : nodes) {
+            if (before.entries.containsKey(node)) {
+                successors.put(before.entryOf(node), after.entryOf(node));
+            }
+            List<Query.SelectItem> outputs = Outputs.of(node);
+            if (!outputs.isEmpty()) {
+                lastOutputs.add(outputs.getLast().expression());
+            }
+        }
+        for (Node node : nodes) {
+            List<RangeEntry.Column> old = before.columns.getOrDefault(node, List.of());
+            List<RangeEntry.Column> now = after.columns.getOrDefault(node, List.of());
+            boolean mayGrow = node instanceof Expression.Star && lastOutputs.contains(node);
+            if ((mayGrow ? now.size() < old.size() : now.size() != old.size())
+                    || !IntStream.range(0, old.size())
+                            .allMatch(i -> isSame(old.get(i), now.get(i), successors))
+                    || before.parameters.containsKey(node) != after.parameters.containsKey(node)
+                    || !Objects.equals(before.expandedRows.get(node), after.expandedRows.get(node))
+                    || !Objects.equals(before.joinColumns.get(node), after.joinColumns.get(node))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isSame(
+            RangeEntry.Column old, RangeEntry.Column now, Map<RangeEntry, RangeEntry> successors) {
+        RangeEntry expected = old.origin() == null ? null : successors.get(old.origin().entry());
+        RangeEntry actual =
+                now.origin() == null || now.origin().entry().merge() != null
+                        ? null
+                        : now.origin().entry();
+        return old.name().equals(now.name()) && expected == actual;
     }
 
     private Node visit(Node node) {
@@ -137,8 +179,9 @@ public final class BoundBodies {
         return (Statement) unqualified(deparser.visit(Parser.parseStatement(text)));
     }
 
-    private static Node unqualified(Node node) {
-        Node shown = Trees.mapChildren(node, BoundBodies::unqualified);
+    /// Without the `pg_catalog` that this form puts before built-in functions.
+    static Node unqualified(Node node) {
+        Node shown = Trees.mapChildren(node, TextBodies::unqualified);
         return shown instanceof Expression.FunctionCall call
                         && call.syntax() == Expression.FunctionCall.Syntax.CALL
                         && call.name().qualifier().equals(List.of(Schema.PG_CATALOG))

@@ -1,0 +1,207 @@
+package io.quorate.sql.bind;
+
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.bind.scope.ParameterTypes;
+import io.quorate.sql.bind.scope.SystemColumns;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Standard;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.nested.Variables;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.routine.ParameterVariables;
+import io.quorate.sql.routine.SqlBodies;
+import io.quorate.sql.routine.TypedRoutine;
+import io.quorate.sql.stored.BoundSqlWriter;
+import io.quorate.sql.stored.DefinitionVersions;
+import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.stored.Normalizer;
+import io.quorate.sql.stored.Normalizer.RereadTimes;
+import io.quorate.sql.stored.Resolution;
+import io.quorate.sql.stored.TextBodies;
+import io.quorate.sql.type.ExtensionTypes;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the `RETURN` or `BEGIN ATOMIC` body of one routine to its stored form and back.
+public final class BodyBinder {
+    /// Lower oids are those of built-in objects.
+    private static final long FIRST_ASSIGNED = 16_384;
+
+    private final Functions functions;
+    private final BindContext context;
+    private final int clusterVersion;
+    private final RoutineDescriptor routine;
+
+    private record Resolved(Resolution resolution, Binder.Bound bound) {}
+
+    BodyBinder(
+            Functions functions,
+            BindContext context,
+            int clusterVersion,
+            RoutineDescriptor routine) {
+        this.functions = functions;
+        this.context = context;
+        this.clusterVersion = clusterVersion;
+        this.routine = routine;
+    }
+
+    /// Whether the cluster can store bound bodies. Until then they are [TextBodies].
+    public boolean storesBound() {
+        return ClusterFeature.BOUND_BODIES.isActiveAt(clusterVersion);
+    }
+
+    /// @param statements queries and changes of rows, as a client wrote them
+    public Standard define(boolean isReturn, List<Statement> statements) {
+        return storesBound()
+                ? bound(isReturn, statements, RereadTimes.NONE)
+                : text(isReturn, statements);
+    }
+
+    /// The bound form of a text body. Its dates and times go on following the caller's settings, since those of its
+    /// creator are not known.
+    public Standard upgraded(Standard text) {
+        return bound(text.isReturn(), parsed(text), RereadTimes.ALL);
+    }
+
+    /// Whether a text body still names what it was defined with. Throws if it does not bind.
+    public boolean keepsUses(Standard text) {
+        return text(text.isReturn(), parsed(text)).uses().containsAll(text.uses());
+    }
+
+    /// Whether the names of a text body mean what they did in an earlier schema. Throws if it does not bind in both.
+    public boolean resolvesAs(BodyBinder before, Standard text) {
+        return parsed(text).stream()
+                .allMatch(tree ->
+                        TextBodies.resolvesAlike(
+                                tree,
+                                before.resolve(tree, null).resolution(),
+                                resolve(tree, null).resolution()));
+    }
+
+    /// Whether the last statement gives the routine's result. Throws if a statement does not bind.
+    public boolean returnsDeclaredType(Standard body) {
+        List<OutputColumn> columns = null;
+        for (StoredQuery stored : body.statements()) {
+            BoundStatement bound =
+                    resolve(Parser.parseStatement(stored.sql()), body.isBound() ? stored : null)
+                            .bound()
+                            .statement();
+            columns = bound.returnsRows() ? bound.columns() : null;
+        }
+        return SqlBodies.fitsResult(typed(), columns);
+    }
+
+    /// The statements as users see them.
+    public List<Statement> deparse(Standard body) {
+        List<Statement> shown = new ArrayList<>();
+        for (StoredQuery stored : body.statements()) {
+            if (body.isBound()) {
+                Statement tree = Parser.parseStatement(stored.sql());
+                shown.add(
+                        deparser(resolve(tree, stored).resolution())
+                                .statement(tree, stored.sources(), routine));
+            } else {
+                shown.add(TextBodies.deparse(stored.sql(), deparser(new Resolution())));
+            }
+        }
+        return shown;
+    }
+
+    private Standard bound(boolean isReturn, List<Statement> statements, RereadTimes times) {
+        List<StoredQuery> stored = new ArrayList<>();
+        Set<Dependencies.Target> targets = new LinkedHashSet<>();
+        for (Statement written : statements) {
+            Node normal = Normalizer.normalize(written, resolve(written, null).resolution(), times);
+            // Parsed again, so that no node occurs twice.
+            Statement tree = Parser.parseStatement(AstPrinter.statement((Statement) normal));
+            Resolution resolution = resolve(tree, null).resolution();
+            DefinitionVersions.check(tree, resolution, clusterVersion);
+            stored.add(BoundSqlWriter.statement(tree, resolution, routine.oid()));
+            targets.addAll(Dependencies.of(stored.getLast(), context.schema()));
+            targets.addAll(resolution.keys());
+        }
+        return new Standard(isReturn, true, stored, uses(targets));
+    }
+
+    private Standard text(boolean isReturn, List<Statement> statements) {
+        List<StoredQuery> stored = new ArrayList<>();
+        Set<Dependencies.Target> targets = new LinkedHashSet<>();
+        for (Statement tree : statements) {
+            Resolved resolved = resolve(tree, null);
+            Resolution resolution = resolved.resolution();
+            DefinitionVersions.check(tree, resolution, clusterVersion);
+            TextBodies.Stored text =
+                    TextBodies.write(tree, resolution, context.schema(), context.searchPath());
+            stored.add(new StoredQuery(text.text(), List.of(), List.of()));
+            targets.addAll(Dependencies.of(stored.getLast(), context.schema()));
+            for (long relation : text.relations()) {
+                targets.add(new Dependencies.Target(relation, 0));
+                resolved.bound()
+                        .privileges()
+                        .columnsOf(relation)
+                        .forEach(column -> targets.add(new Dependencies.Target(relation, column)));
+            }
+        }
+        return new Standard(isReturn, false, stored, uses(targets));
+    }
+
+    private List<Use> uses(Set<Dependencies.Target> targets) {
+        return targets.stream()
+                .filter(target ->
+                        target.oid() >= FIRST_ASSIGNED || ExtensionTypes.has(target.oid()))
+                .filter(target -> target.oid() != routine.oid())
+                .map(target -> new Use(target.oid(), target.column()))
+                .toList();
+    }
+
+    /// @param stored null unless the tree is that of a bound statement
+    private Resolved resolve(Statement tree, @Nullable StoredQuery stored) {
+        Variables parameters = new ParameterVariables(typed(), new Object[0]);
+        Binding binding =
+                new Binding(
+                        functions,
+                        context,
+                        ParameterTypes.of(parameters, new ArrayList<>()),
+                        OpenLiterals.none());
+        Resolution resolution = new Resolution();
+        binding.recordIn(resolution);
+        return new Resolved(
+                resolution,
+                stored == null
+                        ? binding.asNewDefinition(() -> bind(tree, binding))
+                        : bind(tree, binding.ofBody(stored)));
+    }
+
+    static Binder.Bound bind(Statement tree, Binding binding) {
+        if (SystemColumns.namesRowKey(tree)) {
+            binding.exposeRowKeys();
+        }
+        return Binder.bindWhole(tree, binding);
+    }
+
+    private TypedRoutine typed() {
+        return TypedRoutine.declared(routine, context.schema(), List.of());
+    }
+
+    private Deparser deparser(Resolution resolution) {
+        return new Deparser(context.schema(), context.searchPath(), context.format(), resolution);
+    }
+
+    private static List<Statement> parsed(Standard body) {
+        return body.texts().stream().map(Parser::parseStatement).toList();
+    }
+}
