@@ -51,6 +51,32 @@ class OpenCallsTest {
     }
 
     @Test
+    void aBodyThatIsTooLongToCacheIsCounted() {
+        assertLimited(
+                "plpgsql", block("PERFORM deep(n - 1, /* " + "x".repeat(200_000) + " */ '');"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "greatest(%s, %s)",
+                "nullif(%s, %s)",
+                "CASE %s WHEN %s THEN '' END",
+                "(%s IS DISTINCT FROM %s)::text",
+                "(ARRAY[%s])[length(%s)]"
+            })
+    void operandsOfNestedExpressionsAreCounted(String form) {
+        String nested = "t";
+        for (int i = 0; i < 20; i++) {
+            nested = form.formatted("repeat('x', 1000000 + g)", nested);
+        }
+        try (Session session =
+                sessionWith("sql", "SELECT length(" + nested + ") FROM generate_series(1, n) g")) {
+            assertThat(answer(session, "SELECT deep(1, '')").getFirst()).contains("client memory");
+        }
+    }
+
+    @Test
     void finishedStatementsAreNotCounted() {
         try (Session session =
                 sessionWith(

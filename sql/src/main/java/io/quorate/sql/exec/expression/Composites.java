@@ -78,7 +78,7 @@ final class Composites {
             boolean inside = array.dimensions() == children.length - 1;
             int index = 0;
             for (int i = 1; i < children.length; i++) {
-                Object subscript = children[i].evaluate(frame, row);
+                Object subscript = children[i].evaluateBeside(array, frame, row);
                 if (subscript == null) {
                     return null;
                 }

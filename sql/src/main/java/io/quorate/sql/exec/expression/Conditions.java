@@ -84,7 +84,7 @@ final class Conditions {
             Implementation equality, Evaluator left, Evaluator right, boolean negated) {
         return (frame, row) -> {
             Object first = left.evaluate(frame, row);
-            Object second = right.evaluate(frame, row);
+            Object second = right.evaluateBeside(first, frame, row);
             boolean distinct;
             if (first == null || second == null) {
                 distinct = first != second;
@@ -111,7 +111,9 @@ final class Conditions {
                 Object equal =
                         implementation.call(
                                 frame.call(),
-                                new Object[] {operand, children[i].evaluate(frame, row)});
+                                new Object[] {
+                                    operand, children[i].evaluateBeside(operand, frame, row)
+                                });
                 if (equal == null) {
                     unknown = true;
                 } else if ((Boolean) equal) {
@@ -128,7 +130,7 @@ final class Conditions {
     static Evaluator quantifiedArray(Expr.QuantifiedArray expr, Evaluator left, Evaluator array) {
         return (frame, row) -> {
             Object operand = left.evaluate(frame, row);
-            return array.evaluate(frame, row) instanceof SqlArray elements
+            return array.evaluateBeside(operand, frame, row) instanceof SqlArray elements
                     ? compareEach(expr, operand, elements, frame)
                     : null;
         };
@@ -156,8 +158,9 @@ final class Conditions {
         int width = expr.operators().size();
         return (frame, row) -> {
             for (int i = 0; i < width; i++) {
+                Object left = children[i].evaluate(frame, row);
                 @Nullable Object[] pair = {
-                    children[i].evaluate(frame, row), children[width + i].evaluate(frame, row)
+                    left, children[width + i].evaluateBeside(left, frame, row)
                 };
                 Object equal = expr.equalities().get(i).implementation().call(frame.call(), pair);
                 if (equal == null) {

@@ -197,7 +197,7 @@ public final class ExpressionCompiler {
         Implementation equality = nullIf.equality().implementation();
         return (frame, row) -> {
             Object value = left.evaluate(frame, row);
-            Object other = right.evaluate(frame, row);
+            Object other = right.evaluateBeside(value, frame, row);
             Object equal = equality.call(frame.call(), new Object[] {value, other});
             return Boolean.TRUE.equals(equal) ? null : value;
         };
@@ -268,12 +268,14 @@ public final class ExpressionCompiler {
                                 .implementation()
                                 .call(
                                         frame.call(),
-                                        new Object[] {left, children[i].evaluate(frame, row)});
+                                        new Object[] {
+                                            left, children[i].evaluateBeside(operand, frame, row)
+                                        });
                 if (Boolean.TRUE.equals(equal)) {
-                    return children[i + 1].evaluate(frame, row);
+                    return children[i + 1].evaluateBeside(operand, frame, row);
                 }
             }
-            return children[last].evaluate(frame, row);
+            return children[last].evaluateBeside(operand, frame, row);
         };
     }
 
@@ -295,7 +297,7 @@ public final class ExpressionCompiler {
         return (frame, row) -> {
             Object best = null;
             for (Evaluator child : children) {
-                Object value = child.evaluate(frame, row);
+                Object value = child.evaluateBeside(best, frame, row);
                 if (value != null
                         && (best == null || sign * Datums.compare(type, value, best) > 0)) {
                     best = value;

@@ -49,6 +49,9 @@ public interface Evaluator {
     default @Nullable Object evaluateBeside(
             @Nullable Object operand, Frame frame, @Nullable Object[] row) {
         long bytes = ValueSize.estimate(operand);
+        if (bytes < StatementMemory.LARGE_BYTES) {
+            return evaluate(frame, row);
+        }
         StatementMemory.pin(bytes);
         try {
             return evaluate(frame, row);

@@ -78,6 +78,9 @@ import org.jspecify.annotations.Nullable;
 final class Body implements BodyRunner {
     private static final @Nullable Object[] NO_VALUES = {};
 
+    /// How often a parsed body holds its text. The parser counts the syntax trees.
+    private static final long TEXT_COPIES = 4;
+
     enum Kind {
         /// A STABLE or IMMUTABLE function.
         READING,
@@ -104,6 +107,7 @@ final class Body implements BodyRunner {
     private @Nullable Runnable resumeCaller;
 
     private int subtransactions;
+    private long parsedBytes;
 
     /// Null unless it is the call of a trigger that has transition tables.
     private @Nullable TriggerCall trigger;
@@ -152,7 +156,19 @@ final class Body implements BodyRunner {
 
     @Override
     public <T> T cached(Object key, Class<T> type, int characters, Supplier<T> maker) {
-        return bodies.cache().get(key, type, characters, maker);
+        return bodies.cache()
+                .get(
+                        key,
+                        type,
+                        characters,
+                        () -> {
+                            // The cache may not keep it, and then each level of a recursion has its
+                            // own.
+                            long bytes = TEXT_COPIES * characters;
+                            StatementMemory.pin(bytes);
+                            parsedBytes += bytes;
+                            return maker.get();
+                        });
     }
 
     @Override
@@ -792,6 +808,7 @@ final class Body implements BodyRunner {
                 loops.getLast().close();
             }
         } finally {
+            StatementMemory.unpin(parsedBytes);
             memory.resume(callerBytes);
             bodies.resume(parent);
             runner.setChangedTables(callerTables);
