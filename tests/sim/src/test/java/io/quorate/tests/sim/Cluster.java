@@ -148,7 +148,7 @@ public final class Cluster {
     }
 
     /// To be called before the world runs.
-    void collectNoGarbage() {
+    public void collectNoGarbage() {
         collects = false;
     }
 

@@ -19,6 +19,7 @@ final class BodyUpgradeTest {
     @Test
     void aRestoredBodyIgnoresColumnsThatWereAddedMeanwhile() {
         scenario.startAs(new VersionRange(2, 3));
+        scenario.followHistoryRetention();
         Connection old = scenario.connect(1);
         old.run("ALTER SYSTEM SET history_retention = '1h'");
         old.run("CREATE TABLE t (id int); INSERT INTO t VALUES (1), (2)");

@@ -35,6 +35,11 @@ final class Scenario implements AutoCloseable {
         cluster.startAs(versions);
     }
 
+    /// Leaves garbage collection to the engines, which follow `history_retention`. To be called before the first connection.
+    void followHistoryRetention() {
+        cluster.collectNoGarbage();
+    }
+
     /// Restarts the nodes as this release, and waits for its cluster version.
     void upgrade() {
         Cluster.NODES.forEach(node -> cluster.restartAs(node, VersionRange.SUPPORTED));
