@@ -4,6 +4,7 @@ import io.quorate.tests.sim.schedules.History.Event;
 import io.quorate.tests.sim.schedules.Schedule.Kind;
 import io.quorate.tests.sim.schedules.Schedule.Settings;
 import io.quorate.tests.sim.schedules.Schedule.Step;
+import java.util.function.Predicate;
 
 /// The stated differences from PostgreSQL. None accepts a history: each replaces the statements that it covers, and
 /// PostgreSQL must still reproduce all other answers and the final rows. They apply cumulatively, in this order.
@@ -47,6 +48,27 @@ enum Difference {
         }
     },
 
+    /// Two waiting statements may deadlock when a third transaction ends: they race, and a new run may need other rows.
+    RESUMED_WAITERS {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            event.failedWith("40P01")
+                                    && history.events().stream()
+                                                    .filter(other ->
+                                                            other.start() < event.end()
+                                                                    && other.isRunningAt(
+                                                                            event.end()))
+                                                    .count()
+                                            == 2
+                                    && history.has(third ->
+                                            third.start() == event.end()
+                                                    && third.step().kind() == Kind.BOUNDARY),
+                    Difference::forcedFailure);
+        }
+    },
+
     /// An optimistic transaction takes its locks and checks its keys at COMMIT, so work that is rolled back blocks nobody.
     OPTIMISTIC_ROLLBACK {
         @Override
@@ -84,6 +106,32 @@ enum Difference {
         }
     },
 
+    /// A statement outside a block may violate a constraint without waiting, as if it had run before the open transactions.
+    /// It checks its keys last, so another violation hides a duplicate.
+    EARLY_VIOLATION {
+        @Override
+        History remove(History history, Oracle oracle) {
+            Predicate<Event> violates =
+                    event ->
+                            (event.failedWith("23") || event.failedWith("44"))
+                                    && history.transactionOf(event).size() == 1;
+            return history.replace(
+                            violates.and(event ->
+                                    !event.failedWith("23505")
+                                            && oracle.saw(theirs ->
+                                                    theirs.step().equals(event.step())
+                                                            && theirs.failedWith("23505"))),
+                            Difference::forcedFailure)
+                    .replace(
+                            violates.and(event -> !event.waited()),
+                            event ->
+                                    event.sentAt(
+                                            history.concurrentWith(event)
+                                                    .mapToInt(Event::start)
+                                                    .reduce(event.start(), Math::min)));
+        }
+    },
+
     /// A query and a schema change do not wait for each other.
     QUERY_BESIDE_DDL {
         @Override
@@ -97,8 +145,8 @@ enum Difference {
         }
     },
 
-    /// Adding or detaching a partition and writing to the others do not wait for each other. PostgreSQL makes the
-    /// change before the schedule.
+    /// Adding or detaching a partition does not wait for earlier writers of the others, and can later deadlock with them.
+    /// PostgreSQL makes the change before the schedule.
     PARTITION_CHANGE {
         @Override
         History remove(History history, Oracle oracle) {
@@ -107,6 +155,21 @@ enum Difference {
                 Step step = event.step();
                 if (step.sql().contains(" PARTITION ") && !event.failed()) {
                     moved = moved.replace(event::equals, Difference::skipped);
+                    if (history.concurrentWith(event)
+                                    .anyMatch(other ->
+                                            writes(other)
+                                                    && other.start() < event.start()
+                                                    && history.transactionOf(other).getLast().end()
+                                                            > event.end())
+                            && oracle.saw(
+                                    theirs -> theirs.step().equals(step) && theirs.waited())) {
+                        moved =
+                                moved.replace(
+                                        other ->
+                                                other.failedWith("40P01")
+                                                        && other.end() > event.end(),
+                                        Difference::forcedFailure);
+                    }
                     if (step.sql().startsWith("CREATE") || history.commits(event)) {
                         moved = moved.startingWith(step);
                     }

@@ -38,6 +38,10 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
             return start <= time && time <= end;
         }
 
+        Event sentAt(int time) {
+            return new Event(step, time, end, blockers, answer);
+        }
+
         Event replacedBy(String sql, String expected) {
             return new Event(step.withSql(sql), start, end, blockers, expected);
         }

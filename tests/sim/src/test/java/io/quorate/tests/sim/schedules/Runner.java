@@ -109,7 +109,17 @@ final class Runner {
     }
 
     private void reset(List<Settings> wanted) {
-        undo.forEach(sql -> require(observer, schema.clearSql() + "; " + sql));
+        String undoSql =
+                undo.stream()
+                        .map(sql -> schema.clearSql() + "; " + sql)
+                        .collect(Collectors.joining("; "));
+        if (undo.size() == 1) {
+            require(observer, undoSql);
+        } else if (undo.size() > 1 && observer.ask(undoSql).startsWith("ERROR")) {
+            // One change has made an object depend on another's, such as a view on a replaced
+            // table.
+            install(schema);
+        }
         // Without the spaces, PostgreSQL gets all statements in one message.
         require(observer, isQuorate ? schema.resetSql() : schema.resetSql().replace("; ", ";"));
 

@@ -1,0 +1,77 @@
+package io.quorate.tests.sim.schedules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.quorate.sql.compare.PostgresServer;
+import io.quorate.tests.sim.locks.PostgresDatabase;
+import io.quorate.tests.sim.schedules.History.Event;
+import io.quorate.tests.sim.schedules.Schedule.Kind;
+import io.quorate.tests.sim.schedules.Schedule.Settings;
+import io.quorate.tests.sim.schedules.Schedule.Step;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// No order and no stated difference explains a wrong outcome.
+class OracleTest {
+    private static final Schema SCHEMA =
+            new Schema(
+                    List.of("t"),
+                    List.of("CREATE TABLE t (id int PRIMARY KEY, r int, u int, n int)"),
+                    List.of(),
+                    List.of("INSERT INTO t VALUES (1, 1, 1, 0)"));
+    private static final List<Step> INCREMENTS =
+            List.of(
+                    new Step(0, 0, 0, Kind.BOUNDARY, "BEGIN", ""),
+                    new Step(1, 0, 0, Kind.WRITE, "UPDATE t SET n = n + 1", ""),
+                    new Step(2, 1, 1, Kind.WRITE, "UPDATE t SET n = n + 10", ""),
+                    new Step(3, 0, 0, Kind.BOUNDARY, "COMMIT", ""));
+
+    @Test
+    void refusesLostUpdatesAndNeedlessErrors() throws IOException, InterruptedException {
+        try (PostgresServer server =
+                PostgresServer.start().orElseGet(() -> abort("PostgreSQL 15 is not installed"))) {
+            Runner postgres = new Runner(new PostgresDatabase(server));
+            postgres.install(SCHEMA);
+            Oracle oracle = new Oracle(postgres);
+            Settings optimistic = new Settings(Schedule.READ_COMMITTED, true);
+            for (Settings settings :
+                    List.of(
+                            Settings.DEFAULT,
+                            optimistic,
+                            new Settings(Schedule.SERIALIZABLE, false))) {
+                assertThat(explain(oracle, settings, "", 11)).isPresent();
+                assertThat(explain(oracle, settings, "", 10)).isEmpty();
+                assertThat(explain(oracle, settings, "ERROR 40001", 11)).isEmpty();
+            }
+            assertThat(explain(oracle, optimistic, "ERROR 40001", 1)).isPresent();
+            for (String error :
+                    List.of("ERROR 40001", "ERROR 40P01", "ERROR 23503", "ERROR 55P03")) {
+                assertThat(explain(oracle, Settings.DEFAULT, error, 1)).as(error).isEmpty();
+            }
+        }
+    }
+
+    /// Judges a history in which the second increment has that answer, and the counter ends at that value.
+    private static Optional<String> explain(
+            Oracle oracle, Settings settings, String answer, int counter) {
+        Schedule schedule =
+                new Schedule(Collections.nCopies(Runner.SESSIONS, settings), INCREMENTS);
+        List<Event> events =
+                oracle.run(schedule)
+                        .replace(
+                                Event::waited,
+                                event -> event.replacedBy(event.step().sql(), answer))
+                        .events();
+        return oracle.explain(
+                schedule,
+                new History(
+                        schedule.sessions(),
+                        events,
+                        Map.of(Schema.rowsSql("t"), "1|1|1|" + counter)));
+    }
+}
