@@ -125,10 +125,10 @@ enum Difference {
                     .replace(
                             violates.and(event -> !event.waited()),
                             event ->
-                                    event.sentAt(
+                                    event.during(
                                             history.concurrentWith(event)
                                                     .mapToInt(Event::start)
-                                                    .reduce(event.start(), Math::min)));
+                                                    .reduce(event.start(), Math::min), event.end()));
         }
     },
 
@@ -176,8 +176,16 @@ enum Difference {
                 }
             }
             return moved;
-        }
-    };
+}
+},
+
+/// Nobody waits for the writes of an optimistic transaction before its COMMIT, so PostgreSQL may run them as late as that.
+OPTIMISTIC_WRITES {
+@Override
+History remove(History history, Oracle oracle) {
+return history.replace(event -> history.settings(event).isOptimistic(), event -> event.during(event.start(), history.transactionOf(event).getLast().end()));
+}
+};
 
     /// The history without this difference; an equal one if it does not apply.
     abstract History remove(History history, Oracle oracle);

@@ -38,8 +38,8 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
             return start <= time && time <= end;
         }
 
-        Event sentAt(int time) {
-            return new Event(step, time, end, blockers, answer);
+        Event during(int from, int to) {
+            return new Event(step, from, to, blockers, answer);
         }
 
         Event replacedBy(String sql, String expected) {
@@ -80,7 +80,9 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
     }
 
     static boolean precedes(List<Event> first, List<Event> second) {
-        return first.getLast().end < second.getFirst().start;
+        Event last = first.getLast();
+Event next = second.getFirst();
+return last.step.session() == next.step.session() ? last.step.id() < next.step.id() : last.end < next.start;
     }
 
     /// Whether the event's transaction committed.
