@@ -107,14 +107,11 @@ enum Difference {
     },
 
     /// A statement outside a block may violate a constraint without waiting, as if it had run before the open transactions.
-    /// It checks its keys last, so another violation hides a duplicate.
+    /// Any statement may report another violation before it checks its keys for duplicates.
     EARLY_VIOLATION {
         @Override
         History remove(History history, Oracle oracle) {
-            Predicate<Event> violates =
-                    event ->
-                            (event.failedWith("23") || event.failedWith("44"))
-                                    && history.transactionOf(event).size() == 1;
+            Predicate<Event> violates = event -> event.failedWith("23") || event.failedWith("44");
             return history.replace(
                             violates.and(event ->
                                     !event.failedWith("23505")
@@ -123,12 +120,14 @@ enum Difference {
                                                             && theirs.failedWith("23505"))),
                             Difference::forcedFailure)
                     .replace(
-                            violates.and(event -> !event.waited()),
+                            violates.and(event ->
+                                    !event.waited() && history.transactionOf(event).size() == 1),
                             event ->
                                     event.during(
                                             history.concurrentWith(event)
                                                     .mapToInt(Event::start)
-                                                    .reduce(event.start(), Math::min), event.end()));
+                                                    .reduce(event.start(), Math::min),
+                                            event.end()));
         }
     },
 
@@ -176,16 +175,20 @@ enum Difference {
                 }
             }
             return moved;
-}
-},
+        }
+    },
 
-/// Nobody waits for the writes of an optimistic transaction before its COMMIT, so PostgreSQL may run them as late as that.
-OPTIMISTIC_WRITES {
-@Override
-History remove(History history, Oracle oracle) {
-return history.replace(event -> history.settings(event).isOptimistic(), event -> event.during(event.start(), history.transactionOf(event).getLast().end()));
-}
-};
+    /// Nobody waits for the writes of an optimistic transaction before its COMMIT, so PostgreSQL may run them as late as that.
+    OPTIMISTIC_WRITES {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event -> history.settings(event).isOptimistic(),
+                    event ->
+                            event.during(
+                                    event.start(), history.transactionOf(event).getLast().end()));
+        }
+    };
 
     /// The history without this difference; an equal one if it does not apply.
     abstract History remove(History history, Oracle oracle);

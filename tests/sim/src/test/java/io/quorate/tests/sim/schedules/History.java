@@ -81,8 +81,10 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
 
     static boolean precedes(List<Event> first, List<Event> second) {
         Event last = first.getLast();
-Event next = second.getFirst();
-return last.step.session() == next.step.session() ? last.step.id() < next.step.id() : last.end < next.start;
+        Event next = second.getFirst();
+        return last.step.session() == next.step.session()
+                ? last.step.id() < next.step.id()
+                : last.end < next.start;
     }
 
     /// Whether the event's transaction committed.

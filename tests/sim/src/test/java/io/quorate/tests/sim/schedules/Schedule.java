@@ -40,7 +40,7 @@ record Schedule(List<Settings> sessions, List<Step> steps) {
     /// One statement.
     ///
     /// @param id ascends within a session
-/// @param transaction shared by the statements of a block
+    /// @param transaction shared by the statements of a block
     /// @param undo restores the schema if the statement commits; empty if there is no need
     record Step(int id, int session, int transaction, Kind kind, String sql, String undo) {
         Step withSql(String other) {
