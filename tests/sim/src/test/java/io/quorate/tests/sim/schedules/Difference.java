@@ -77,7 +77,9 @@ enum Difference {
                             history.settings(event).isOptimistic() && !history.commits(event))
                     .replace(
                             event ->
-                                    (writes(event) || event.failed())
+                                    (writes(event)
+                                                    || event.step().kind() == Kind.QUERY
+                                                    || event.failed())
                                             && history.isUndone(event)
                                             && !event.failedWith("40")
                                             && (history.settings(event).isOptimistic()
@@ -169,7 +171,12 @@ enum Difference {
                                                         && other.end() > event.end(),
                                         Difference::forcedFailure);
                     }
-                    if (step.sql().startsWith("CREATE") || history.commits(event)) {
+                    // A partition that is rolled back is still needed for its transaction's rows,
+                    // unless others found it absent.
+                    if (history.commits(event)
+                            || (step.sql().startsWith("CREATE")
+                                    && history.concurrentWith(event)
+                                            .noneMatch(other -> other.failedWith("23514")))) {
                         moved = moved.startingWith(step);
                     }
                 }
