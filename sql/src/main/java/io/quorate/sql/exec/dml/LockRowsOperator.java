@@ -35,7 +35,7 @@ public final class LockRowsOperator implements Operator {
     /// A region refuses a whole request for each key that is skipped.
     private static final int SKIPPING_BATCH_ROWS = 64;
 
-    private final Operator input;
+    private Operator input;
     private final PlanNode.LockRows node;
     private final Frame frame;
     private Transaction.@Nullable View view;
@@ -173,6 +173,7 @@ public final class LockRowsOperator implements Operator {
                     return null;
                 }
                 input.close();
+                input = frame.operator(node.input());
                 input.open();
                 continue;
             }
