@@ -144,7 +144,9 @@ final class SessionScriptTest {
         try (Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
             for (String block : expected.strip().split("\n\n+")) {
                 if (block.startsWith("#")) {
-                    assertThat(block).as("a blank line follows a remark").doesNotContain("\n----");
+                    assertThat(block.lines())
+                            .as("a blank line follows a remark")
+                            .allMatch(line -> line.startsWith("#"));
                     regenerated.add(block);
                     actual.append(block).append("\n\n");
                     continue;

@@ -279,7 +279,8 @@ public final class ConstraintChecks {
         for (TableKeys.Reference reference : table.keys().references()) {
             // A pending check finds its row by key, so it has to follow a row that moves.
             if (differ(descriptor, oldRow, newRow, reference.positions())
-                    || (!oldKey.equals(newKey) && hasPendingCheck(oldKey))) {
+                    || (!oldKey.equals(newKey) && hasPendingCheck(oldKey))
+                    || mayPrecedeTrigger(reference, oldKey)) {
                 refer(table, reference, newKey, newRow);
             }
         }
@@ -308,6 +309,13 @@ public final class ConstraintChecks {
                 queue.getLast().isLastOfRow = stays;
             }
         }
+    }
+
+    private boolean mayPrecedeTrigger(TableKeys.Reference reference, ByteSlice rowKey) {
+        return deferred != null
+                && deferred.mayReorderChecks()
+                && deferred.isDeferred(reference.key().oid(), reference.key().deferral())
+                && deferred.hasReferringRow(rowKey);
     }
 
     private boolean hasPendingCheck(ByteSlice rowKey) {

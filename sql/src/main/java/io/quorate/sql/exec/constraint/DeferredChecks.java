@@ -57,6 +57,13 @@ public final class DeferredChecks {
 
     private int indexed;
 
+    private boolean hasReferences;
+
+    /// See [#mayReorderChecks].
+    private boolean hasTriggerAfterReference;
+
+    private record RowConstraint(ByteSlice rowKey, long constraintOid) {}
+
     /// The queues of the running statements that have referring rows to check, the innermost last.
     private final List<ConstraintChecks> running = new ArrayList<>(0);
 
@@ -143,6 +150,8 @@ public final class DeferredChecks {
         running.clear();
         replace(new ArrayList<>());
         isPartial = false;
+        hasReferences = false;
+        hasTriggerAfterReference = false;
         allDeferred = null;
         deferred = Map.of();
     }
@@ -153,6 +162,12 @@ public final class DeferredChecks {
 
     public boolean hasTriggers() {
         return pending.stream().anyMatch(Firing.class::isInstance);
+    }
+
+    /// Whether the transaction has queued a trigger behind a foreign key check. As in PostgreSQL, an update of the check's row
+    /// then moves the check behind the trigger, which may supply the referenced row.
+    public boolean mayReorderChecks() {
+        return hasTriggerAfterReference;
     }
 
     /// Whether SET CONSTRAINTS has changed nothing.
@@ -273,7 +288,7 @@ public final class DeferredChecks {
         return isDeferred(trigger.oid(), trigger.deferral());
     }
 
-    private boolean isDeferred(long constraint, Deferral deferral) {
+    boolean isDeferred(long constraint, Deferral deferral) {
         Boolean said = deferred.getOrDefault(constraint, allDeferred);
         return deferral.isDeferrable()
                 && (said == null ? deferral == Deferral.INITIALLY_DEFERRED : said);
@@ -283,12 +298,14 @@ public final class DeferredChecks {
         memory.grow(
                 FIRING_BYTES + HeapSize.of(new @Nullable Object[] {call.oldRow(), call.newRow()}));
         pending.add(new Firing(call));
+        hasTriggerAfterReference |= hasReferences;
     }
 
     /// Takes over a statement's check that is deferred.
     public void add(Pending check) {
         memory.grow(ConstraintChecks.bytesOf(check));
         pending.add(check);
+        hasReferences |= check instanceof ConstraintChecks.Referring;
         if (pending.size() > ConstraintChecks.PENDING_MAX) {
             throw new QuorateException(
                             ErrorCode.OUT_OF_MEMORY,
@@ -320,12 +337,28 @@ public final class DeferredChecks {
             Cancellation.check();
             claimed.or(due);
             try {
-                runRound(due.stream().toArray(), checker, fire);
+                runRound(withoutSuperseded(due).stream().toArray(), checker, fire);
             } finally {
                 claimed.andNot(due);
             }
             remove(due);
         }
+    }
+
+    /// Keeps only the last check of each row against a foreign key.
+    private BitSet withoutSuperseded(BitSet due) {
+        if (!hasTriggerAfterReference) {
+            return due;
+        }
+        BitSet kept = new BitSet();
+        Set<RowConstraint> later = new HashSet<>();
+        for (int i = due.length() - 1; i >= 0; i = due.previousSetBit(i - 1)) {
+            kept.set(
+                    i,
+                    !(pending.get(i) instanceof ConstraintChecks.Referring row)
+                            || later.add(new RowConstraint(row.rowKey(), row.constraintOid())));
+        }
+        return kept;
     }
 
     /// Tries all checks together when the first is due, because a trigger that breaks a constraint queues a check of its own.

@@ -60,7 +60,9 @@ final class Batch {
                 || (nested.writes() && transactions.isReadOnly())) {
             return null;
         }
-        return (physical.writes() || nested.writes()) && !transactions.deferred().hasDefaultModes()
+        return (physical.writes() || nested.writes())
+                        && (!transactions.deferred().hasDefaultModes()
+                                || transactions.deferred().mayReorderChecks())
                 ? null
                 : Candidate.of(invocation, plan, nested, schema, session.format());
     }
