@@ -55,7 +55,7 @@ final class FastPath {
                 PlanNode input = plan(values, wanted);
                 yield input == null
                         ? null
-                        : new PlanNode.Filter(input, compiler.compile(condition), 1);
+                        : new PlanNode.Filter(input, compiler.filter(condition), 1);
             }
             case Rel.Project project -> project(project, wanted);
             case Rel.LockRows lock -> {

@@ -9,8 +9,10 @@ public final class Scalar {
     private final Expr expr;
     private final List<Subplan> subplans;
     private final boolean hashesLists;
+    private final boolean isFilter;
 
-    Scalar(Expr expr, List<Subplan> subplans, boolean hashesLists) {
+    Scalar(Expr expr, List<Subplan> subplans, boolean hashesLists, boolean isFilter) {
+        this.isFilter = isFilter;
         this.hashesLists = hashesLists;
         this.expr = expr;
         this.subplans = List.copyOf(subplans);
@@ -18,7 +20,7 @@ public final class Scalar {
 
     /// @param expr has no subqueries
     public static Scalar of(Expr expr) {
-        return new Scalar(expr, List.of(), true);
+        return new Scalar(expr, List.of(), true, false);
     }
 
     public Expr expr() {
@@ -28,6 +30,11 @@ public final class Scalar {
     /// Whether its long lists and arrays are searched by a hash table.
     public boolean hashesLists() {
         return hashesLists;
+    }
+
+    /// Whether it selects rows, by conjuncts whose order the planner chose.
+    public boolean isFilter() {
+        return isFilter;
     }
 
     /// One for each subquery that can be evaluated, from left to right, and after those in its operands.

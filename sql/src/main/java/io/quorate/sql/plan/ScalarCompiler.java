@@ -44,12 +44,20 @@ public final class ScalarCompiler {
     }
 
     public Scalar compile(Expr expr) {
+        return compile(expr, false);
+    }
+
+    public Scalar filter(Expr condition) {
+        return compile(condition, true);
+    }
+
+    private Scalar compile(Expr expr, boolean isFilter) {
         if (!Exprs.containsSubquery(expr)) {
-            return new Scalar(expr, List.of(), hashesLists);
+            return new Scalar(expr, List.of(), hashesLists, isFilter);
         }
         List<Subplan> subplans = new ArrayList<>();
         planSubqueries(expr, subplans);
-        return new Scalar(expr, subplans, hashesLists);
+        return new Scalar(expr, subplans, hashesLists, isFilter);
     }
 
     public List<Scalar> compileAll(List<Expr> expressions) {
@@ -58,7 +66,7 @@ public final class ScalarCompiler {
 
     /// Null if there are no conjuncts.
     public @Nullable Scalar condition(List<Expr> conjuncts) {
-        return conjuncts.isEmpty() ? null : compile(Exprs.and(conjuncts));
+        return conjuncts.isEmpty() ? null : filter(Exprs.and(conjuncts));
     }
 
     private void planSubqueries(Expr expr, List<Subplan> subplans) {

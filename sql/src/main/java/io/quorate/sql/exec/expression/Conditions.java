@@ -1,8 +1,10 @@
 package io.quorate.sql.exec.expression;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.GuardedConditions;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.function.Implementation;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Three-valued logic: true, false, and NULL for unknown.
 final class Conditions {
+    /// The SQLSTATE class of bad values.
+    private static final String DATA_EXCEPTION = "22";
+
     private Conditions() {}
 
     static Evaluator and(Evaluator[] children) {
@@ -27,6 +32,39 @@ final class Conditions {
                 } else if (!((Boolean) value)) {
                     return false;
                 }
+            }
+            return unknown ? null : true;
+        };
+    }
+
+    /// The AND of a filter with [GuardedConditions]. A data error is raised only if no other conjunct is false. An error in
+    /// IS TRUE is raised at once: that is the form of a table's policies, and no later conjunct may see a row that they hide.
+    static Evaluator guarded(Expr.And expr, Evaluator[] children) {
+        List<Boolean> defers =
+                expr.children().stream()
+                        .map(each ->
+                                GuardedConditions.canDeferError(each)
+                                        && !(each instanceof Expr.IsTruth))
+                        .toList();
+        return (frame, row) -> {
+            boolean unknown = false;
+            QuorateException deferred = null;
+            for (int i = 0; i < children.length; i++) {
+                try {
+                    Object value = children[i].evaluate(frame, row);
+                    if (Boolean.FALSE.equals(value)) {
+                        return false;
+                    }
+                    unknown |= value == null;
+                } catch (QuorateException error) {
+                    if (!defers.get(i) || !error.sqlState().startsWith(DATA_EXCEPTION)) {
+                        throw error;
+                    }
+                    deferred = deferred == null ? error : deferred;
+                }
+            }
+            if (deferred != null) {
+                throw deferred;
             }
             return unknown ? null : true;
         };

@@ -9,6 +9,7 @@ import io.quorate.sql.algebra.EqualityList;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.algebra.Expr.Subquery;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
@@ -37,9 +38,15 @@ public final class ExpressionCompiler {
     }
 
     public static Evaluator evaluatorOf(Scalar scalar) {
-        return new ExpressionCompiler(
-                        new ArrayList<>(scalar.subplans().reversed()), scalar.hashesLists())
-                .compile(scalar.expr());
+        ExpressionCompiler compiler =
+                new ExpressionCompiler(
+                        new ArrayList<>(scalar.subplans().reversed()), scalar.hashesLists());
+        return scalar.isFilter()
+                        && scalar.expr() instanceof Expr.And and
+                        && Exprs.callsRoutine(and)
+                        && !and.children().contains(Constant.FALSE)
+                ? Conditions.guarded(and, compiler.compileAll(and.children()))
+                : compiler.compile(scalar.expr());
     }
 
     /// @param expr has no subqueries

@@ -3,6 +3,7 @@ package io.quorate.sql.optimize.distribute;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.GuardedConditions;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -52,8 +53,10 @@ public final class RegionPushdown {
         if (!canDecode(read.rows(conjuncts), columns)) {
             return -1;
         }
+        boolean isGuarded = conjuncts.stream().anyMatch(Exprs::callsRoutine);
         int count = 0;
         while (count < conjuncts.size()
+                && !(isGuarded && GuardedConditions.mayFail(conjuncts.get(count)))
                 && Pushdown.isPortable(inPlace(conjuncts.get(count), table))) {
             count++;
         }

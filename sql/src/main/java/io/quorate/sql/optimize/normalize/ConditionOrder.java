@@ -2,6 +2,7 @@ package io.quorate.sql.optimize.normalize;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.GuardedConditions;
 import io.quorate.sql.function.RoutineImplementation;
 import java.util.Comparator;
 import java.util.List;
@@ -27,11 +28,19 @@ public final class ConditionOrder {
     }
 
     /// The cost of one evaluation, in calls of an operator.
-    public static double cost(Expr expr) {
+    public static double cost(Expr conjunct) {
+        // An error beside a subquery cannot be deferred, so a cast from text must follow its
+        // guards.
+        return cost(
+                conjunct,
+                GuardedConditions.parsesText(conjunct) ? QUERY_COST : UNCORRELATED_QUERY_COST);
+    }
+
+    private static double cost(Expr expr, int uncorrelatedCost) {
         double own =
                 switch (expr) {
                     case Expr.Subquery query ->
-                            query.arguments().isEmpty() ? UNCORRELATED_QUERY_COST : QUERY_COST;
+                            query.arguments().isEmpty() ? uncorrelatedCost : QUERY_COST;
                     case Expr.Call call
                             when call.callee().implementation()
                                     instanceof RoutineImplementation routine ->
@@ -43,7 +52,7 @@ public final class ConditionOrder {
                     default -> 0;
                 };
         for (Expr child : expr.children()) {
-            own += cost(child);
+            own += cost(child, uncorrelatedCost);
         }
         return own;
     }

@@ -40,7 +40,7 @@ record FilterRows(RelNode node, Expr condition) implements PhysicalOperator {
         return new PlanOutput(
                 new PlanNode.Filter(
                         builder.asIs(input),
-                        builder.compile(input.map(condition)),
+                        builder.compiler().filter(input.map(condition)),
                         Metadata.rows(node)),
                 input.columns());
     }

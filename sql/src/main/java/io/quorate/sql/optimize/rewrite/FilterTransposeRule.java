@@ -2,10 +2,12 @@ package io.quorate.sql.optimize.rewrite;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.GuardedConditions;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.optimize.normalize.ConditionOrder;
 import io.quorate.sql.optimize.rel.AlgebraRel;
+import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.NodeRule;
 import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.optimize.rel.SideEffects;
@@ -60,10 +62,20 @@ final class FilterTransposeRule extends NodeRule<LogicalFilter> {
     }
 
     private static boolean mayPrecede(Expr conjunct, RelNode node) {
-        return !(node instanceof AlgebraRel algebra
-                        && algebra.operator() instanceof Rel.Filter filter)
-                || ConditionOrder.cost(conjunct)
-                        < ConditionOrder.cost(Exprs.conjuncts(filter.condition()).getFirst());
+        if (!(node instanceof AlgebraRel algebra
+                && algebra.operator() instanceof Rel.Filter filter)) {
+            return true;
+        }
+        return ConditionOrder.cost(conjunct)
+                        < ConditionOrder.cost(Exprs.conjuncts(filter.condition()).getFirst())
+                && (!GuardedConditions.mayFail(conjunct) || filtersScan(node));
+    }
+
+    /// The filters above a scan become one, in which a routine still [guards][GuardedConditions] the other conjuncts.
+    private static boolean filtersScan(RelNode filter) {
+        RelNode input = Nodes.logical(filter.getInput(0));
+        return input instanceof LogicalScan
+                || (input instanceof LogicalFilter && filtersScan(input));
     }
 
     /// The output columns that a pushed conjunct may read, each as an expression over the input.
