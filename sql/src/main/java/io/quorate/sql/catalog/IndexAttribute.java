@@ -38,6 +38,10 @@ public sealed interface IndexAttribute {
         public static final IcuVersion CURRENT = new IcuVersion(IcuLocale.VERSION);
     }
 
+    /// Regular expressions under ICU collations have Unicode character classes in the index's expressions. Without this
+    /// attribute they have the ASCII classes of cluster version 3.
+    record UnicodeClasses() implements IndexAttribute {}
+
     /// The index serves an EXCLUDE constraint. Its columns are those compared by `=`, then those compared by `&&`.
     ///
     /// @param isGist whether it was declared `USING gist`; it is an ordered index all the same

@@ -171,6 +171,10 @@ public record IndexDescriptor(
         return orders.stream().map(ColumnOrder::collation).filter(Objects::nonNull).toList();
     }
 
+    public boolean hasUnicodeClasses() {
+        return attribute(IndexAttribute.UnicodeClasses.class) != null;
+    }
+
     /// Whether another version of ICU computed its entries, so that this node can neither find nor add any.
     public boolean isOutdated() {
         IndexAttribute.IcuVersion built = attribute(IndexAttribute.IcuVersion.class);

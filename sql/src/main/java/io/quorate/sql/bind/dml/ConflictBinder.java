@@ -16,6 +16,7 @@ import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.query.TargetNames;
+import io.quorate.sql.bind.resolve.PatternClasses;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
@@ -198,7 +199,7 @@ final class ConflictBinder {
         Map<Integer, Expr> hidden = new HashMap<>();
         for (Assignment each : tableExpressions.generatedOf(table)) {
             if (table.columns().get(each.position()).isHidden()) {
-                hidden.put(each.position(), Exprs.rewrite(each.value(), this::foldCast));
+                hidden.put(each.position(), comparable(each.value()));
             }
         }
         List<IndexDescriptor> found = new ArrayList<>();
@@ -226,7 +227,12 @@ final class ConflictBinder {
         Expr bound =
                 binding.asNewDefinition(
                         () -> new TableExpressions(binding).ofIndex(expression, false, names));
-        return Exprs.rewrite(bound, this::foldCast);
+        return comparable(bound);
+    }
+
+    /// The form in which a target is matched with an index, whichever character classes that was built with.
+    private Expr comparable(Expr expr) {
+        return Exprs.rewrite(PatternClasses.ascii(expr, binding.functions()), this::foldCast);
     }
 
     /// The constants of an index keep their type when a column changes its own, and so are cast where the target's are not.

@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.PatternClasses;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Place;
@@ -97,6 +98,12 @@ public final class TableExpressions {
             if (column.isGenerated() && sql != null && wanted.test(column)) {
                 Expression expression = Parser.parseExpression(sql);
                 Expr value = generated(expression, column, table);
+                if (column.isHidden()
+                        && table.secondary().stream()
+                                .anyMatch(index ->
+                                        index.isAbout(column.id()) && !index.hasUnicodeClasses())) {
+                    value = PatternClasses.ascii(value, binding.functions());
+                }
                 generated.add(new Assignment(i, new Domains(binding).checked(value, column)));
             }
         }

@@ -17,7 +17,6 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.SqlFunction;
-import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.collation.CollationFunction;
 import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Functions;
@@ -210,15 +209,7 @@ public final class CollationBinder {
                 || !UnicodePatterns.hasVariant(function)) {
             return callee;
         }
-        SqlOperator operator = callee.operator();
-        int oid = UnicodePatterns.variantOid(operator == null ? callee.oid() : operator.oid());
-        List<SqlType> types = callee.argumentTypes();
-        return operator == null
-                ? Callee.of(
-                        Objects.requireNonNull(functions.bound(oid, types, callee.resultType())))
-                : Callee.of(
-                        Objects.requireNonNull(
-                                functions.operators().bound(oid, types, callee.resultType())));
+        return PatternClasses.rebound(callee, UnicodePatterns::variantOid, functions);
     }
 
     /// A cast to `record` keeps the collations of the fields.

@@ -12,11 +12,13 @@ final class IndexAttributeCodec {
     private static final int INVERTED = 1;
     private static final int EXCLUSION = 2;
     private static final int ICU_VERSION = 3;
+    private static final int UNICODE_CLASSES = 4;
 
     private IndexAttributeCodec() {}
 
     static void write(IndexAttribute attribute, ByteWriter out) {
         switch (attribute) {
+            case IndexAttribute.UnicodeClasses _ -> out.putByte(UNICODE_CLASSES);
             case IndexAttribute.IcuVersion icu -> {
                 out.putByte(ICU_VERSION);
                 out.putString(icu.version());
@@ -45,6 +47,7 @@ final class IndexAttributeCodec {
                             in.getString(),
                             DescriptorCodec.readList(in, IndexAttributeCodec::readClass),
                             readStrings(in));
+            case UNICODE_CLASSES -> new IndexAttribute.UnicodeClasses();
             case ICU_VERSION -> new IndexAttribute.IcuVersion(in.getString());
             case EXCLUSION ->
                     new IndexAttribute.Exclusion(

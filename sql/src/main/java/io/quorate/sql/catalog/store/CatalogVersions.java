@@ -90,6 +90,7 @@ public final class CatalogVersions {
         for (IndexDescriptor index : table.indexes()) {
             required.addIf(index.nullsNotDistinct(), ClusterFeature.NULLS_NOT_DISTINCT);
             required.addIf(!index.attributes().isEmpty(), ClusterFeature.INDEX_ATTRIBUTES);
+            required.addIf(index.hasUnicodeClasses(), ClusterFeature.UNICODE_CLASSES);
         }
         required.addIf(!table.rowSecurity().equals(RowSecurity.NONE), ClusterFeature.ROW_SECURITY);
         required.addIf(!table.inheritance().equals(Inheritance.NONE), ClusterFeature.INHERITANCE);

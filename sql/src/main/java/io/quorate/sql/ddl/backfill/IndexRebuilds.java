@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
@@ -53,7 +54,13 @@ public final class IndexRebuilds {
         for (IndexDescriptor index : table.secondary()) {
             if (chosen.test(index)) {
                 IndexDescriptor rebuilt = index.withStorage(meta.allocateIds(1), 1);
-                new Backfill(session).index(table, rebuilt, session.hiddenColumns(table));
+                // The copy that REINDEX CONCURRENTLY builds must have the classes of its original.
+                if (table.secondary().stream()
+                        .allMatch(each -> each.state() == IndexDescriptor.State.VALID)) {
+                    rebuilt = IndexCollations.withCurrentClasses(rebuilt, table, session);
+                }
+                new Backfill(session)
+                        .index(table, rebuilt, session.hiddenColumns(table.withIndex(rebuilt)));
                 if (rebuilt.isExclusion()) {
                     Backfill.checkExclusion(table, rebuilt, session);
                 }

@@ -3,6 +3,8 @@ package io.quorate.sql.ddl.collation;
 import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.CollatedValue;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.bind.resolve.PatternClasses;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.IndexAttribute;
@@ -122,8 +124,25 @@ public final class IndexCollations {
                                                 .collation())));
     }
 
-    private static IndexDescriptor marked(
+    /// Gives Unicode character classes to an index whose entries are yet to be written, if it can use them.
+    public static IndexDescriptor withCurrentClasses(
             IndexDescriptor index, TableDescriptor table, DdlSession session) {
+        // Another session may inline a routine that this one calls.
+        boolean usesClasses =
+                session.changes().allowsUnicodeClasses()
+                        && !index.hasUnicodeClasses()
+                        && table.columns().stream()
+                                .filter(column -> column.isHidden() && index.isAbout(column.id()))
+                                .map(column -> bound(column, table, session).value())
+                                .anyMatch(value ->
+                                        PatternClasses.usesUnicode(value)
+                                                || Exprs.callsRoutine(value));
+        return usesClasses ? index.with(new IndexAttribute.UnicodeClasses()) : index;
+    }
+
+    private static IndexDescriptor marked(
+            IndexDescriptor unmarked, TableDescriptor table, DdlSession session) {
+        IndexDescriptor index = withCurrentClasses(unmarked, table, session);
         for (ColumnDescriptor column : table.columns()) {
             if (column.isHidden()
                     && index.isAbout(column.id())

@@ -227,7 +227,10 @@ final class InheritedParts {
                 index.isPartial(),
                 index.orders(),
                 index.nullsNotDistinct(),
-                index.attributes().stream().map(IndexAttribute::withoutOptions).toList());
+                index.attributes().stream()
+                        .filter(each -> !(each instanceof IndexAttribute.UnicodeClasses))
+                        .map(IndexAttribute::withoutOptions)
+                        .toList());
     }
 
     private static List<ColumnDescriptor> columnsAndPredicate(

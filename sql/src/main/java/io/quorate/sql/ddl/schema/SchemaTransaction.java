@@ -435,6 +435,10 @@ public final class SchemaTransaction {
         ClusterFeature.INDEX_ATTRIBUTES.require(manager.env());
     }
 
+    public boolean allowsUnicodeClasses() {
+        return ClusterFeature.UNICODE_CLASSES.isActive(manager.env());
+    }
+
     public boolean allowsCollations() {
         return ClusterFeature.COLLATIONS.isActive(manager.env());
     }

@@ -386,10 +386,11 @@ public final class IndexChanges {
             TableDescriptor table,
             IndexDescriptor index,
             DdlSession session) {
-        new Backfill(session).index(table, index, session.hiddenColumns(table));
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.add(index);
-        changes.put(table.withSecondary(secondary));
+        TableDescriptor indexed = table.withSecondary(secondary);
+        new Backfill(session).index(table, index, session.hiddenColumns(indexed));
+        changes.put(indexed);
     }
 
     private static TableDescriptor current(SchemaTransaction changes, TableDescriptor found) {
