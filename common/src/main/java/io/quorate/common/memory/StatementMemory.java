@@ -1,7 +1,11 @@
 package io.quorate.common.memory;
 
 import io.quorate.common.memory.MemoryAccount.Reservation;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// What the running statement holds outside its operators: its syntax tree and plan, folded constants, and values
 /// in flight. Like a cancellation it is bound to the thread, so the parser and functions need no parameter for it.
@@ -22,6 +26,9 @@ public final class StatementMemory {
     private final Reservation peak;
     private long pinnedBytes;
 
+    /// The large arguments of open calls. Each is pinned once, however many calls pass it on.
+    private final Set<Object> arguments = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
     /// The peak of the innermost running statement, pinned bytes included.
     private long innerPeakBytes;
 
@@ -38,6 +45,7 @@ public final class StatementMemory {
         } finally {
             pinnedBytes = 0;
             innerPeakBytes = 0;
+            arguments.clear();
             peak.release();
         }
     }
@@ -116,6 +124,24 @@ public final class StatementMemory {
         if (bytes > 0 && CURRENT.isBound()) {
             CURRENT.get().pinnedBytes -= bytes;
         }
+    }
+
+    /// Notes that a call has pinned an argument, until [#removeArgument].
+    public static void addArgument(Object value) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().arguments.add(value);
+        }
+    }
+
+    public static void removeArgument(Object value) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().arguments.remove(value);
+        }
+    }
+
+    /// Whether an open call has pinned this very object.
+    public static boolean isArgument(@Nullable Object value) {
+        return CURRENT.isBound() && CURRENT.get().arguments.contains(value);
     }
 
     private void raisePeak(long bytes) {

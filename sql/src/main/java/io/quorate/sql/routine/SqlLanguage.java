@@ -1,7 +1,6 @@
 package io.quorate.sql.routine;
 
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.nested.BodyRows;
@@ -9,7 +8,6 @@ import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.type.TypeKind;
-import io.quorate.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -91,8 +89,7 @@ public final class SqlLanguage implements Language {
             int rowsMax,
             Consumer<@Nullable Object> results) {
         int number = 0;
-        long argumentBytes = ValueSize.ofRow(arguments);
-        StatementMemory.pin(argumentBytes);
+
         try {
             Prepared body =
                     runner.cached(
@@ -135,8 +132,6 @@ public final class SqlLanguage implements Language {
                             + (number == 0 || error.position() > 0
                                     ? " during startup"
                                     : " statement " + number));
-        } finally {
-            StatementMemory.unpin(argumentBytes);
         }
     }
 

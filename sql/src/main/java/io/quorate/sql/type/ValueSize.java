@@ -70,6 +70,14 @@ public final class ValueSize {
         };
     }
 
+    /// As [#estimate], but 0 for a large value that is already counted as the argument of an open call.
+    public static long uncounted(@Nullable Object value) {
+        long bytes = estimate(value);
+        return bytes >= StatementMemory.LARGE_BYTES && StatementMemory.isArgument(value)
+                ? 0
+                : bytes;
+    }
+
     /// Of the values of a row.
     public static long ofRow(@Nullable Object[] row) {
         long bytes = 0;

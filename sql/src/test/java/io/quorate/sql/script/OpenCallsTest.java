@@ -77,6 +77,23 @@ class OpenCallsTest {
     }
 
     @Test
+    void anArgumentThatIsPassedOnIsCountedOnce() {
+        try (Session session =
+                sessionWith("sql", "SELECT CASE WHEN n = 0 THEN 0 ELSE deep(n - 1, t) + 1 END")) {
+            assertThat(answer(session, "SELECT deep(100, repeat('x', 1000000))"))
+                    .containsExactly("deep", "100");
+        }
+    }
+
+    @Test
+    void anArgumentIsCountedWithTwoBytesForEachCharacter() {
+        try (Session session = sessionWith("sql", "SELECT deep(n - 1, reverse(t)) WHERE n > 0")) {
+            assertThat(answer(session, "SELECT deep(100, repeat('ж', 100000))").getFirst())
+                    .contains("client memory");
+        }
+    }
+
+    @Test
     void finishedStatementsAreNotCounted() {
         try (Session session =
                 sessionWith(

@@ -32,7 +32,7 @@ public interface Evaluator {
         try {
             for (int i = 0; i < evaluators.length; i++) {
                 values[i] = evaluators[i].evaluate(frame, row);
-                uncountedBytes += ValueSize.estimate(values[i]);
+                uncountedBytes += ValueSize.uncounted(values[i]);
                 if (uncountedBytes >= StatementMemory.LARGE_BYTES) {
                     StatementMemory.pin(uncountedBytes);
                     pinnedBytes += uncountedBytes;
@@ -48,7 +48,7 @@ public interface Evaluator {
     /// Evaluates while an earlier operand stays alive.
     default @Nullable Object evaluateBeside(
             @Nullable Object operand, Frame frame, @Nullable Object[] row) {
-        long bytes = ValueSize.estimate(operand);
+        long bytes = ValueSize.uncounted(operand);
         if (bytes < StatementMemory.LARGE_BYTES) {
             return evaluate(frame, row);
         }

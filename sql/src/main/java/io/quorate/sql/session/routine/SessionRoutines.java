@@ -86,8 +86,10 @@ public final class SessionRoutines {
                         descriptor,
                         schema,
                         () -> {
-                            try (BodyRunner runner =
-                                    host.enter(descriptor.attributes().volatility())) {
+                            try (PinnedArguments _ =
+                                            new PinnedArguments(routine.descriptor(), arguments);
+                                    BodyRunner runner =
+                                            host.enter(descriptor.attributes().volatility())) {
                                 if (results == null) {
                                     return language.call(routine, arguments, runner);
                                 }
@@ -123,10 +125,11 @@ public final class SessionRoutines {
                 routine.descriptor(),
                 schema,
                 () -> {
-                    try (BodyRunner runner =
-                            enter.apply(
-                                    !attributes.isSecurityDefiner()
-                                            && attributes.settings().isEmpty())) {
+                    try (PinnedArguments _ = new PinnedArguments(routine.descriptor(), arguments);
+                            BodyRunner runner =
+                                    enter.apply(
+                                            !attributes.isSecurityDefiner()
+                                                    && attributes.settings().isEmpty())) {
                         return languageOf(routine.descriptor()).call(routine, arguments, runner);
                     }
                 });
