@@ -82,9 +82,14 @@ public record TableDescriptor(
         return version == planned.version
                 || (!planned.inheritance.isPartition()
                         && planned.partitioning == null
-                        && columns.containsAll(planned.columns)
                         && foreignKeys.containsAll(planned.foreignKeys)
-                        && validIndexes().containsAll(planned.validIndexes()));
+                        && acceptsReadsOf(planned));
+    }
+
+    /// Whether this version maintains all columns and indexes that a plan for another version may read.
+    public boolean acceptsReadsOf(TableDescriptor planned) {
+        return columns.containsAll(planned.columns)
+                && validIndexes().containsAll(planned.validIndexes());
     }
 
     /// Whether rows are ordered by a hidden row id for want of a primary key.

@@ -248,6 +248,13 @@ public final class DdlExecutor {
             return new PartitionIndexes(indexes, session).create(statement, part, isOnline);
         }
         TableDescriptor table = table(statement.table(), session);
+        if (statement.ifNotExists()) {
+            if (isOnline) {
+                session.changes().lockAgainstChanges(table);
+            } else {
+                session.changes().lockAgainstWrites(List.of(table));
+            }
+        }
         if (statement.unique()) {
             List<String> columns = new ArrayList<>();
             for (TableStatement.IndexElement element : statement.elements()) {
@@ -342,10 +349,9 @@ public final class DdlExecutor {
         if (statement.only() && original instanceof TableDescriptor table) {
             statement.actions().forEach(action -> OnlyClause.check(action, table, session));
         }
-        if (statement.actions().size() > 1
-                && original instanceof TableDescriptor table
-                && statement.actions().stream().anyMatch(DdlExecutor::mayUpgradeLock)) {
-            session.changes().takeOver(List.of(table));
+        if (original instanceof TableDescriptor table
+                && statement.actions().stream().anyMatch(DdlExecutor::needsStrongestLock)) {
+            session.changes().lockToAlter(table);
         }
         AlterPasses passes =
                 new AlterPasses(
@@ -413,14 +419,25 @@ public final class DdlExecutor {
         }
     }
 
-    /// Whether a subcommand needs the strongest lock, and may run after one that takes a weaker one. Such an upgrade could
-    /// deadlock, so the statement takes that lock first.
-    private static boolean mayUpgradeLock(AlterAction action) {
+    /// Whether the statement takes the strongest lock before it looks at the table. A subcommand may find nothing to change, or
+    /// follow one with a weaker lock, whose upgrade could deadlock.
+    private static boolean needsStrongestLock(AlterAction action) {
         return switch (action) {
             case AlterAction.AddConstraint add ->
                     !(add.constraint() instanceof Constraint.ForeignKey);
-            case AlterAction.SetDefault _,
+            case AlterAction.AddColumn _,
+                    AlterAction.DropColumn _,
+                    AlterAction.AlterType _,
+                    AlterAction.SetDefault _,
+                    AlterAction.DropDefault _,
+                    AlterAction.SetNotNull _,
+                    AlterAction.DropNotNull _,
+                    AlterAction.DropExpression _,
+                    AlterAction.DropConstraint _,
+                    AlterAction.SetLogged _,
+                    AlterAction.SetTablespace _,
                     AlterAction.AddIdentity _,
+                    AlterAction.DropIdentity _,
                     AlterAction.SetIdentity _,
                     AlterAction.AlterConstraint _,
                     AlterAction.SetRowSecurity _,

@@ -48,6 +48,7 @@ final class Views {
         String schemaName = placeOf(bound, name, place, session);
         ViewDescriptor before = existing(statement, schemaName, schema);
         if (before != null) {
+            changes.lockToAlter(before);
             checkReplacement(before, columns, schema);
         }
         ViewDescriptor view =

@@ -262,9 +262,8 @@ final class InheritedParts {
                 return;
             }
         }
-        // Without rows nothing needs the writers of the referenced table to stop: their statements
-        // check which partitions
-        // there are, and their row locks keep new references out.
+        // Without rows the referenced table needs no new version: its writers check which
+        // partitions there are.
         if (Backfill.hasRows(partition, changes)) {
             TableDescriptor referenced =
                     Check.present(

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.Partitioning.Bound;
@@ -142,6 +143,7 @@ public final class Parentage {
                         .filter(each -> each.inheritance().bound() instanceof Bound.Default)
                         .toList();
         defaults.forEach(this::takeOverTree);
+        lockReferenced(parent);
 
         changes.put(
                 table.withInheritance(
@@ -165,6 +167,7 @@ public final class Parentage {
         }
         parent.checks().forEach(check -> parts.giveCheck(check, table, false));
         parts.giveKeys(parent, table);
+        changes.lockAgainstWrites(referringTo(current(table)));
         new TriggerClones(session).attach(parent, table);
     }
 
@@ -202,7 +205,26 @@ public final class Parentage {
         TableDescriptor table = partitionToDetach(parent, detach);
         changes.changeChildrenExclusively(parent);
         takeOverUnreferenced(table);
+        lockReferenced(parent);
+        referringTo(table).forEach(changes::lockToAlter);
         release(current(table), parent);
+    }
+
+    /// Keeps out the writers of the tables that the parent refers to. They would wait for the parent while they hold rows.
+    private void lockReferenced(TableDescriptor parent) {
+        Schema schema = changes.known();
+        for (ForeignKeyDescriptor key : parent.foreignKeys()) {
+            TableDescriptor referenced =
+                    Check.present(schema.table(key.referencedTable()), "a referenced table exists");
+            changes.lockAgainstWrites(Hierarchy.withPartitions(referenced, schema));
+        }
+    }
+
+    /// The tables with a foreign key to a table above the partition.
+    private List<TableDescriptor> referringTo(TableDescriptor partition) {
+        return Hierarchy.referencesAbove(partition, changes.known()).stream()
+                .map(Schema.Reference::table)
+                .toList();
     }
 
     /// The first step of DETACH CONCURRENTLY. The partition's writers go on: their rows are valid in the detached table.

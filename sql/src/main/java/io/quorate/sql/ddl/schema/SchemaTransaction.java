@@ -10,6 +10,8 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -52,10 +54,10 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -80,7 +82,7 @@ public final class SchemaTransaction {
     private final boolean keepsSnapshot;
     private final TemporaryObjects temporary;
     private final Supplier<@Nullable SchemaPin> writes;
-    private final BooleanSupplier isInBlock;
+
     private final Reservation memory;
     private final CatalogOverlay overlay;
     private final StorageChanges storageChanges = new StorageChanges();
@@ -118,7 +120,6 @@ public final class SchemaTransaction {
     }
 
     /// @param writes gives the pin of the rows that the transaction wrote, if any
-    /// @param isInBlock whether further statements may follow the running one
     /// @param memory for the changed descriptors; released when the transaction ends
     public SchemaTransaction(
             SchemaManager manager,
@@ -127,9 +128,8 @@ public final class SchemaTransaction {
             Isolation isolation,
             TemporaryObjects temporary,
             Supplier<@Nullable SchemaPin> writes,
-            BooleanSupplier isInBlock,
             Reservation memory) {
-        this.isInBlock = isInBlock;
+
         this.manager = manager;
         this.publisher = publisher;
         this.locks = publisher.locks();
@@ -276,6 +276,7 @@ public final class SchemaTransaction {
                                 ? TableLockMode.SHARE_UPDATE_EXCLUSIVE
                                 : TableLockMode.ALTER);
             }
+            lockFormerlyReferenced(change);
         }
         lock(
                 footprint.tables().stream().filter(oid -> !overlay.hasTable(oid)).toList(),
@@ -284,6 +285,26 @@ public final class SchemaTransaction {
         lockObjects(footprint.shared(), TableLockMode.SHARE);
         restartIfOvertaken(footprint, manager.reload());
         footprints.add(footprint);
+    }
+
+    /// Locks the tables that dropped foreign keys referred to. Otherwise their writers would wait for the referring table while
+    /// they hold rows.
+    private void lockFormerlyReferenced(Change<Long, TableDescriptor> change) {
+        TableDescriptor old = change.before();
+        TableDescriptor now = change.after();
+        if (old == null) {
+            return;
+        }
+        for (ForeignKeyDescriptor key : old.foreignKeys()) {
+            TableDescriptor referenced = known().table(key.referencedTable());
+            if (referenced != null
+                    && old.inheritance().originOf(key.oid()) == 0
+                    && (now == null
+                            || now.foreignKeys().stream()
+                                    .noneMatch(kept -> kept.oid() == key.oid()))) {
+                lock(committed(Hierarchy.withPartitions(referenced, known())), TableLockMode.ALTER);
+            }
+        }
     }
 
     /// Waits for the transactions that write or lock rows through these views, and keeps out new ones.
@@ -379,12 +400,45 @@ public final class SchemaTransaction {
     /// As [#takeOver], for changes that leave columns, rows and existing indexes alone. Locking clauses and the checks of
     /// foreign keys go on.
     public void blockWrites(Collection<TableDescriptor> tables) {
-        takeOver(
-                tables,
-                ClusterFeature.KEY_CHECKS_ON_BLOCKED_TABLES.isActive(manager.env())
-                        ? TableLockMode.SHARE_ROW_EXCLUSIVE
-                        : TableLockMode.EXCLUSIVE,
-                true);
+        takeOver(tables, modeAgainstWrites(), true);
+    }
+
+    private TableLockMode modeAgainstWrites() {
+        return ClusterFeature.KEY_CHECKS_ON_BLOCKED_TABLES.isActive(manager.env())
+                ? TableLockMode.SHARE_ROW_EXCLUSIVE
+                : TableLockMode.EXCLUSIVE;
+    }
+
+    /// Takes only the locks of [#blockWrites], for tables that may stay as they are.
+    public void lockAgainstWrites(Collection<TableDescriptor> tables) {
+        lockCurrent(committed(tables), modeAgainstWrites());
+    }
+
+    /// Takes only the lock of [#takeOver], for a table or view that may stay as it is.
+    public void lockToAlter(Relation relation) {
+        if (definitionIn(overlay.base(), relation.oid()) != null) {
+            lockCurrent(List.of(relation.oid()), TableLockMode.ALTER);
+        }
+    }
+
+    /// Locks relations, and restarts the statement if one has changed since it was looked up.
+    private void lockCurrent(Collection<Long> relations, TableLockMode mode) {
+        long waits = locks.waits();
+        lock(relations, mode);
+        Catalog newest = locks.waits() == waits ? manager.catalog() : manager.reload();
+        for (long oid : relations) {
+            if (!Objects.equals(definitionIn(overlay.base(), oid), definitionIn(newest, oid))) {
+                throw restart();
+            }
+        }
+    }
+
+    /// The version of a table, or the descriptor of a view.
+    private @Nullable Object definitionIn(Catalog catalog, long relation) {
+        TableDescriptor table = catalog.table(relation);
+        return table != null
+                ? table.version()
+                : catalog.objects(temporary.database()).views().get(relation);
     }
 
     /// As [#takeOver], but ACCESS SHARE locks do not conflict.
@@ -392,20 +446,14 @@ public final class SchemaTransaction {
         takeOver(tables, TableLockMode.EXCLUSIVE, true);
     }
 
-    /// As [#changeChildrenOf], where PostgreSQL locks the parent exclusively. In a transaction block, new writers of a
-    /// partitioned table wait from now on: they may need the new partition, or lock one that a later statement needs.
+    /// As [#changeChildrenOf], where PostgreSQL locks the parent exclusively. Writers then wait at the parent, and hold no
+    /// partition that the change needs.
     public void changeChildrenExclusively(TableDescriptor parent) {
-        changeChildrenOf(parent);
-        if (parent.isPartitioned()
-                && takenOver.contains(parent.oid())
-                && isInBlock.getAsBoolean()) {
-            locks.lock(partitionsOf(parent.oid()), TableLockMode.EXCLUSIVE, Scope.TRANSACTION);
+        if (parent.isPartitioned()) {
+            takeOver(List.of(parent), TableLockMode.ALTER, false);
+        } else {
+            changeChildrenOf(parent);
         }
-    }
-
-    /// The lock of [#changeChildrenExclusively].
-    public static LockTag partitionsOf(long table) {
-        return LockTag.object("partitions of table " + table);
     }
 
     /// Before a table gains or loses a child. A partitioned table has no writers of its own, so nobody is waited for but

@@ -254,6 +254,7 @@ public final class TriggerChanges {
                     .withHint("DISABLE TRIGGER USER leaves the foreign keys in force.");
         }
         if (action.name() == null && found.triggers().isEmpty()) {
+            changes.lockAgainstWrites(List.of(found));
             return;
         }
         TableDescriptor table = store.takeOver(found);

@@ -6,6 +6,7 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.exec.PlanLocks;
 import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.transaction.SchemaGuard;
 import io.quorate.sql.session.transaction.TransactionState;
@@ -83,7 +84,7 @@ final class Admission {
     /// Returns the schema of the plan whose locks are held. If a table was being changed, it is the one after the change.
     ///
     /// The relations that the statement names are awaited in PostgreSQL's order. For any other, the statement first gives up
-    /// the locks that it has taken: a change of partitions locks them in an order of its own, and not their parent.
+    /// the locks that it has taken: a migration may lock partitions in any order, and without their parent.
     Schema lockTables(RowStatement statement) {
         int mark = locks.mark();
         int releases = 0;
@@ -123,11 +124,13 @@ final class Admission {
     /// would skip sequence values.
     private void awaitReferenced(CompiledPlan plan) {
         if (plan.physical().root() instanceof PlanNode.Insert insert && insert.conflict() == null) {
-            for (Lock lock : plan.locks().ofForeignKeys()) {
-                if (locks.isContended(lock.tag(), lock.mode())) {
-                    guard.lock(lock);
-                }
-            }
+            plan.locks().ofForeignKeys().forEach(this::lockIfContended);
+        }
+    }
+
+    private void lockIfContended(Lock lock) {
+        if (locks.isContended(lock.tag(), lock.mode())) {
+            guard.lock(lock);
         }
     }
 
@@ -136,7 +139,8 @@ final class Admission {
         Lock refused = null;
         if (isInTurn) {
             wanted.named().forEach(guard::lock);
-            wanted.routers().forEach(guard::awaitPartitionChange);
+            wanted.routers()
+                    .forEach(oid -> lockIfContended(new Lock(oid, TableLockMode.ROW_EXCLUSIVE)));
         } else {
             refused = tryLock(wanted.named());
         }

@@ -25,6 +25,7 @@ import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.session.transaction.UndoLog;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LockChecks;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +130,7 @@ public final class StatementRunner {
     private @Nullable StatementResult openQuery(RowStatement statement, boolean inParts) {
         Admitted admitted = admit(statement, inSession, true);
         CompiledPlan plan = admitted.plan();
-        Transaction.View view = inParts && plan.canStream() ? admitted.transaction().view() : null;
+        Transaction.View view = inParts && plan.canStream() ? viewOf(admitted) : null;
         if (view == null && plan.physical().writes()) {
             return null;
         }
@@ -138,6 +139,18 @@ public final class StatementRunner {
             query.execution().lockThrough(view);
         }
         return query;
+    }
+
+    /// The view of a cursor, which cannot be planned again.
+    private Transaction.@Nullable View viewOf(Admitted admitted) {
+        Transaction transaction = admitted.transaction();
+        if (transaction instanceof InternalTransaction checked) {
+            checked.setPlanCheck(() ->
+                    transactions
+                            .guard()
+                            .isStillReadable(admitted.schema(), admitted.plan(), transaction));
+        }
+        return transaction.view();
     }
 
     /// Begins a query of one row on that row's newest version, which spares the call of the oracle. Null if it needs a

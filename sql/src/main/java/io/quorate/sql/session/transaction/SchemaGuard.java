@@ -165,25 +165,8 @@ public final class SchemaGuard {
 
     /// Waits for a table lock.
     public void lock(NestedTables.Lock lock) {
-        if (lock.mode() != TableLockMode.READ) {
-            awaitPartitionChange(lock.table());
-        }
-        locks.lock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION);
-    }
 
-    /// Waits for an open [change of a table's partitions][SchemaTransaction#changeChildrenExclusively], unless the transaction
-    /// has written to the table or locked its rows before.
-    public void awaitPartitionChange(long oid) {
-        Catalog now = schemas.catalog();
-        TableDescriptor table = now.hasBlockedTables() ? now.table(oid) : null;
-        if (table != null
-                && table.isPartitioned()
-                && table.writesBlocked()
-                && !hasChanged(table)
-                && !holds(table, TableLockMode.ROW_EXCLUSIVE)
-                && !holds(table, TableLockMode.ROW_SHARE)) {
-            locks.awaitHolders(SchemaTransaction.partitionsOf(oid), TableLockMode.SHARE);
-        }
+        locks.lock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION);
     }
 
     /// Whether the session may have waited for a lock. If so, this reads the catalog: the holder may have committed a change
@@ -251,6 +234,22 @@ public final class SchemaGuard {
             noteReads(bound, scanned);
         }
         return isValid;
+    }
+
+    /// Whether an open cursor can read its tables at a later snapshot. It keeps the definitions that it was bound against.
+    public boolean isStillReadable(Schema bound, CompiledPlan plan, Transaction transaction) {
+        Catalog later = schemas.catalog();
+        List<TableDescriptor> read = shared(bound, plan.physical().access().scanned());
+        if (!schemas.leases().isLeased(later) || isAnyBlocked(read, later) || !areIn(later, read)) {
+            later = schemas.catalogAt(transaction, later);
+        }
+        for (TableDescriptor planned : read) {
+            TableDescriptor table = later.table(planned.oid());
+            if (table == null || !table.acceptsReadsOf(planned)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Whether all that the plan was bound against has the same definition in the newest catalog.

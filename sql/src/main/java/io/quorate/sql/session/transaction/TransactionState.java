@@ -386,7 +386,6 @@ public final class TransactionState {
                             isolation(),
                             temporary,
                             guard::pin,
-                            this::isInBlock,
                             changeMemory);
             changes = own;
         }

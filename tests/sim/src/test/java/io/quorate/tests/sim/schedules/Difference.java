@@ -3,7 +3,6 @@ package io.quorate.tests.sim.schedules;
 import io.quorate.tests.sim.schedules.History.Event;
 import io.quorate.tests.sim.schedules.Schedule.Kind;
 import io.quorate.tests.sim.schedules.Schedule.Settings;
-import io.quorate.tests.sim.schedules.Schedule.Step;
 import java.util.function.Predicate;
 
 /// The stated differences from PostgreSQL. None accepts a history: each replaces the statements that it covers, and
@@ -143,45 +142,6 @@ enum Difference {
                                     && !event.failed()
                                     && meetsDdl(history, event),
                     Difference::skipped);
-        }
-    },
-
-    /// Adding or detaching a partition does not wait for earlier writers of the others, and can later deadlock with them.
-    /// PostgreSQL makes the change before the schedule.
-    PARTITION_CHANGE {
-        @Override
-        History remove(History history, Oracle oracle) {
-            History moved = history;
-            for (Event event : history.events()) {
-                Step step = event.step();
-                if (step.sql().contains(" PARTITION ") && !event.failed()) {
-                    moved = moved.replace(event::equals, Difference::skipped);
-                    if (history.concurrentWith(event)
-                                    .anyMatch(other ->
-                                            writes(other)
-                                                    && other.start() < event.start()
-                                                    && history.transactionOf(other).getLast().end()
-                                                            > event.end())
-                            && oracle.saw(
-                                    theirs -> theirs.step().equals(step) && theirs.waited())) {
-                        moved =
-                                moved.replace(
-                                        other ->
-                                                other.failedWith("40P01")
-                                                        && other.end() > event.end(),
-                                        Difference::forcedFailure);
-                    }
-                    // A partition that is rolled back is still needed for its transaction's rows,
-                    // unless others found it absent.
-                    if (history.commits(event)
-                            || (step.sql().startsWith("CREATE")
-                                    && history.concurrentWith(event)
-                                            .noneMatch(other -> other.failedWith("23514")))) {
-                        moved = moved.startingWith(step);
-                    }
-                }
-            }
-            return moved;
         }
     },
 

@@ -121,20 +121,6 @@ record History(List<Settings> sessions, List<Event> events, Map<String, String> 
                 rows);
     }
 
-    /// Adds a copy of the step as a transaction that succeeds before all others.
-    History startingWith(Step step) {
-        int id = -events.size();
-        Event first =
-                new Event(
-                        new Step(id, step.session(), id, step.kind(), step.sql(), step.undo()),
-                        id,
-                        id,
-                        Set.of(),
-                        "");
-        return new History(
-                sessions, Stream.concat(Stream.of(first), events.stream()).toList(), rows);
-    }
-
     History without(Predicate<Event> removed) {
         return new History(sessions, events.stream().filter(removed.negate()).toList(), rows);
     }

@@ -16,6 +16,10 @@ final class PartitionWritersTest {
     private static final String PLACES =
             "SELECT tableoid::regclass::text, count(*) FROM event GROUP BY 1 ORDER BY 1";
 
+    /// Unlike PARTITION OF, this runs beside the writers of the parent.
+    private static final String ATTACH =
+            "CREATE TABLE event_3 (LIKE event); ALTER TABLE event ATTACH PARTITION event_3 FOR VALUES IN (3)";
+
     private final Scenario scenario = new Scenario();
     private final Connection writer = scenario.connect(2);
     private final Connection admin = scenario.connect(1);
@@ -37,11 +41,7 @@ final class PartitionWritersTest {
     void copyLocksPartitionsAsItReachesThemAndGoesOnAfterTheyChange() {
         writer.run("BEGIN");
         writer.copy("COPY event FROM STDIN", "1\t1\n");
-        assertThat(
-                        scenario.promptly(
-                                admin.start(
-                                        "BEGIN; TRUNCATE event_2; CREATE TABLE event_3 PARTITION OF event FOR VALUES IN (3)")))
-                .isEmpty();
+        assertThat(scenario.promptly(admin.start("BEGIN; TRUNCATE event_2; " + ATTACH))).isEmpty();
         Promise<String> copy =
                 writer.startCopy("COPY event FROM STDIN", "2\t1\n2\t3\n2\t2\n3\t1\n2\t4\n");
         scenario.world.runFor(Duration.ofMillis(500));
@@ -68,7 +68,7 @@ final class PartitionWritersTest {
                         + "CREATE TRIGGER start BEFORE INSERT ON event EXECUTE FUNCTION note(); "
                         + "CREATE TRIGGER pre BEFORE INSERT ON event FOR EACH ROW EXECUTE FUNCTION note(); "
                         + "CREATE TRIGGER post AFTER INSERT ON event FOR EACH ROW EXECUTE FUNCTION note()");
-        admin.run("BEGIN; CREATE TABLE event_3 PARTITION OF event FOR VALUES IN (3)");
+        admin.run("BEGIN; " + ATTACH);
         Promise<String> copy = writer.startCopy("COPY event FROM STDIN", "1\t1\n2\t3\n");
         scenario.world.runFor(Duration.ofMillis(500));
         assertThat(copy.peek()).isNull();
