@@ -35,6 +35,7 @@ public final class DeleteOperator extends ChangeOperator {
                 width,
                 RowLock.UPDATE,
                 frame(),
+                null,
                 source -> {
                     Cancellation.step();
                     ByteSlice key = TargetRows.keyAt(source, width);

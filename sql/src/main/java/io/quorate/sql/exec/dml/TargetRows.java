@@ -63,15 +63,21 @@ final class TargetRows implements AutoCloseable {
 
     /// Hands over each row once, locked. Where a volatile function chooses the rows, each is read after the action on the
     /// one before.
+    ///
+    /// @param beforeLock gets the first of the rows that are locked together, before their locks are requested
     static void forEach(
             PlanNode plan,
             Operator input,
             int keySlot,
             RowLock mode,
             Frame frame,
+            @Nullable Consumer<@Nullable Object[]> beforeLock,
             Consumer<@Nullable Object[]> action) {
         if (!frame.run().goesRowByRow(plan)) {
-            try (TargetRows targets = of(plan, input, keySlot, mode, frame)) {
+            try (TargetRows targets =
+                    beforeLock == null
+                            ? of(plan, input, keySlot, mode, frame)
+                            : lockAfter(beforeLock, plan, input, keySlot, mode, frame)) {
                 targets.rows.forEach(action);
             }
             return;
@@ -86,12 +92,30 @@ final class TargetRows implements AutoCloseable {
                         ByteSlice key = keyAt(row, keySlot);
                         if (!frame.run().isWritten(key) && seen.add(key)) {
                             seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
+                            if (beforeLock != null) {
+                                beforeLock.accept(row);
+                            }
                             if (lockBetweenWrites(key, mode, frame)) {
                                 action.accept(row);
                             }
                         }
                     });
         }
+    }
+
+    private static TargetRows lockAfter(
+            Consumer<@Nullable Object[]> onFirst,
+            PlanNode plan,
+            Operator input,
+            int keySlot,
+            RowLock mode,
+            Frame frame) {
+        HeldRows found = frame.run().hold(input);
+        // A row that a function deletes meanwhile stays a target, so that its write fails.
+        return frame.context()
+                .transaction()
+                .beforeStatement(() ->
+                        lockAll(found, keySlot, mode, PlainScans.isPlain(plan), frame, onFirst));
     }
 
     /// Locks a row after the statement has written others. False if it is gone.
@@ -144,7 +168,16 @@ final class TargetRows implements AutoCloseable {
 
     private static TargetRows read(
             Operator input, int keySlot, RowLock mode, boolean isPlain, Frame frame) {
-        HeldRows found = frame.run().hold(input);
+        return lockAll(frame.run().hold(input), keySlot, mode, isPlain, frame, _ -> {});
+    }
+
+    private static TargetRows lockAll(
+            HeldRows found,
+            int keySlot,
+            RowLock mode,
+            boolean isPlain,
+            Frame frame,
+            Consumer<@Nullable Object[]> onFirst) {
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
         Set<ByteSlice> seen = new HashSet<>();
         List<@Nullable Object[]> batch = new ArrayList<>();
@@ -157,6 +190,9 @@ final class TargetRows implements AutoCloseable {
             if (!frame.run().isWritten(key) && seen.add(key)) {
                 // Never refused: the transaction keeps the same keys, and has a limit for them.
                 targets.seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
+                if (seen.size() == 1) {
+                    onFirst.accept(row);
+                }
                 batch.add(row);
                 batchBytes += ValueSize.ofRow(row);
             }

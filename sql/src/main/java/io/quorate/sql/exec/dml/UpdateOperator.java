@@ -12,6 +12,8 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Updates the rows of its input: the table's columns, the key, then what FROM adds.
@@ -43,20 +45,7 @@ public final class UpdateOperator extends ChangeOperator {
         }
         TableWriter writer = TableWriter.of(node.table(), frame());
         if (frame().run().goesRowByRow(node)) {
-            TargetRows.forEach(
-                    node.input(),
-                    input,
-                    width,
-                    RowLock.NO_KEY_UPDATE,
-                    frame(),
-                    source -> {
-                        @Nullable Object[] newRow =
-                                frame().context()
-                                        .transaction()
-                                        .beforeStatement(
-                                                () -> assigned(node, source, width, frame()));
-                        writeOne(source, newRow, writer, triggers);
-                    });
+            changeRowByRow(width, writer, triggers);
             return;
         }
         TargetRows targets =
@@ -84,6 +73,34 @@ public final class UpdateOperator extends ChangeOperator {
             }
         }
         changes.close();
+    }
+
+    /// As in PostgreSQL, a volatile routine in SET takes its locks before the first row is locked. The other order could deadlock.
+    private void changeRowByRow(int width, TableWriter writer, @Nullable Triggers triggers) {
+        Map<ByteSlice, @Nullable Object[]> computed = new HashMap<>();
+        TargetRows.forEach(
+                node.input(),
+                input,
+                width,
+                RowLock.NO_KEY_UPDATE,
+                frame(),
+                frame().run().callsVolatileRoutine()
+                        ? source -> computed.put(key(source[width]), compute(source, width))
+                        : null,
+                source -> {
+                    @Nullable Object[] newRow = computed.remove(key(source[width]));
+                    writeOne(
+                            source,
+                            newRow != null ? newRow : compute(source, width),
+                            writer,
+                            triggers);
+                });
+    }
+
+    private @Nullable Object[] compute(@Nullable Object[] source, int width) {
+        return frame().context()
+                .transaction()
+                .beforeStatement(() -> assigned(node, source, width, frame()));
     }
 
     /// Checks and writes a row before the next is looked at, so rows cannot exchange their keys.

@@ -90,6 +90,10 @@ public final class Run {
         return several != null;
     }
 
+    public boolean callsVolatileRoutine() {
+        return evaluators.callsVolatileRoutine();
+    }
+
     /// Whether the node must not compute a row before the earlier ones are written, because a volatile function in it or
     /// below it would miss them, or because it shares a sequence or setting with a trigger or RETURNING.
     public boolean goesRowByRow(PlanNode node) {
