@@ -422,6 +422,9 @@ public final class SchemaGuard {
         SnapshotSchema kept = fixed;
         if (kept != null) {
             kept.confirm(transaction);
+            if (!views.isEmpty()) {
+                kept.confirmViews(transaction, areBeingChanged(views));
+            }
             if (!changesSchema() && bound.version() != kept.catalog().version()) {
                 return false;
             }

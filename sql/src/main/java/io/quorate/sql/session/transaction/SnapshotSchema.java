@@ -44,6 +44,10 @@ final class SnapshotSchema {
     private Catalog ofSnapshot;
 
     private boolean isConfirmed;
+
+    /// Whether [#ofSnapshot] was read at the snapshot. One that is only leased may be a version behind.
+    private boolean isExact;
+
     private @Nullable Advanced advanced;
 
     private record Advanced(Catalog catalog, Timestamp snapshot) {}
@@ -59,6 +63,7 @@ final class SnapshotSchema {
         this.database = database;
         this.ofSnapshot = ofSnapshot;
         this.isConfirmed = isConfirmed;
+        this.isExact = isConfirmed;
     }
 
     /// The catalog to bind statements against.
@@ -77,9 +82,23 @@ final class SnapshotSchema {
         }
         transaction.readTimestamp();
         if (!schemas.leases().isLeased(ofSnapshot) || schemas.mayHaveBlockedTables(ofSnapshot)) {
-            ofSnapshot = schemas.catalogAt(transaction, ofSnapshot);
+            load(transaction);
         }
         isConfirmed = true;
+    }
+
+    /// After [#confirm], for a statement that uses views. No write block announces their changes.
+    ///
+    /// @param areLocked whether a schema change may hold one of them
+    void confirmViews(Transaction transaction, boolean areLocked) {
+        if (!isExact && advanced == null && (areLocked || !schemas.leases().isLeased(ofSnapshot))) {
+            load(transaction);
+        }
+    }
+
+    private void load(Transaction transaction) {
+        ofSnapshot = schemas.catalogAt(transaction, ofSnapshot);
+        isExact = true;
     }
 
     /// Whether the snapshot has the rows and index entries that these descriptors name.
