@@ -198,7 +198,7 @@ final class PercolatorTransaction
                         throw Conflicts.newerRow(true);
                     }
                 },
-                () -> runs.run(attempt, statement));
+                () -> runs.run(attempt, locks.table().mark(), statement));
     }
 
     @Override
@@ -511,8 +511,20 @@ final class PercolatorTransaction
     }
 
     @Override
+    public boolean withoutWaiting(Runnable work) {
+        return locks.withoutWaiting(work);
+    }
+
+    @Override
+    public @Nullable ByteSlice getNewest(ByteSlice key) {
+        return snapshots.<@Nullable ByteSlice>at(
+                snapshots.forCheck(Timestamp.MAX), () -> reads.get(key));
+    }
+
+    @Override
     public UpsertLocks upsertLocks(boolean updates) {
-        return new UpsertLocking(parts, locking, updates);
+        return new UpsertLocking(
+                parts, locking, new ConstraintReads(parts, locking, reads), updates);
     }
 
     @Override

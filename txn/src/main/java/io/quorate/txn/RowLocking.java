@@ -266,6 +266,13 @@ final class RowLocking {
     /// Halves the keys until the one to wait for is alone.
     private void takeInOrder(List<ByteSlice> keys) {
         if (keys.size() == 1) {
+            ByteSlice key = keys.getFirst();
+            if (deferred.get(key) == RowLock.UPDATE && locks.isTakenByRun(key)) {
+                if (locks.withoutWaiting(() -> takeAtOnce(keys))) {
+                    return;
+                }
+                locks.retakeForUpdate(key);
+            }
             takeAtOnce(keys);
         } else if (!locks.withoutWaiting(() -> takeAtOnce(keys))) {
             takeInOrder(keys.subList(0, keys.size() / 2));

@@ -1,8 +1,11 @@
 package io.quorate.txn;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.lock.PessimisticLocker;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /// The runs of one READ COMMITTED statement that takes locks.
@@ -17,6 +20,9 @@ final class StatementRuns {
     private static final Set<String> INDEPENDENT_OF_ROWS =
             Set.of("08", "40", "55", "57", "58", "XX");
 
+    /// Bounds the memory of `skipped`.
+    private static final int SKIPPED_KEYS_MAX = 1_024;
+
     private boolean isRunning;
     private int attempt;
     private boolean isStale;
@@ -27,8 +33,18 @@ final class StatementRuns {
 
     private boolean keepsToLocked;
 
+    /// Where the run's locks begin in the lock table.
+    private int lockMark;
+
+    /// The rows that an upsert has skipped in any run. Looked up by key only.
+    private final Set<ByteSlice> skipped = new HashSet<>();
+
     /// See [io.quorate.txn.api.Transaction#runRestartable].
-    void run(int number, Runnable statement) {
+    void run(int number, int heldLocks, Runnable statement) {
+        lockMark = heldLocks;
+        if (number == 0) {
+            skipped.clear();
+        }
         // A deleted row may have moved to another key, which the next run must not leave out.
         keepsToLocked = number >= RUNS_WITH_NEW_ROWS && isComplete && !metDeleted;
         attempt = number;
@@ -53,6 +69,19 @@ final class StatementRuns {
 
     boolean isRunning() {
         return isRunning;
+    }
+
+    /// Whether the current run took the lock at this position of the lock table.
+    boolean hasTaken(int position) {
+        return isRunning && position >= lockMark;
+    }
+
+    void noteSkipped(List<ByteSlice> keys) {
+        keys.stream().limit(SKIPPED_KEYS_MAX - skipped.size()).forEach(skipped::add);
+    }
+
+    boolean wasSkipped(ByteSlice key) {
+        return isRerun() && skipped.contains(key);
     }
 
     boolean isStale() {

@@ -10,8 +10,10 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.OracleContact;
+import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.commit.AbortReason;
 import io.quorate.txn.commit.CommitLimit;
@@ -26,6 +28,14 @@ import org.jspecify.annotations.Nullable;
 /// Commits or rolls back a transaction: makes its [CommitPlan], turns the outcome into a timestamp or an error, and
 /// releases what the transaction held.
 final class TransactionEnd {
+    /// How often blind inserts commit again after a deadlock. A cycle through a lock of their session comes back each time.
+    private static final int DEADLOCK_RETRIES = 8;
+
+    /// The pause before such a commit, in which the rollback ends and the other transaction takes its keys.
+    private static final long PAUSE_FIRST_NANOS = 50_000_000;
+
+    private static final long PAUSE_MAX_NANOS = 2_000_000_000;
+
     private final Services services;
     private final TransactionOptions options;
     private final TransactionLifetime lifetime;
@@ -81,6 +91,13 @@ final class TransactionEnd {
             plan = plan(limit);
             services.calls().prepareCommit(plan.mutations(), buffer.requestBytes());
             outcome = services.committer().commit(plan);
+            Backoff backoff = new Backoff(services.env(), PAUSE_FIRST_NANOS, PAUSE_MAX_NANOS);
+            for (int i = 0; i < DEADLOCK_RETRIES && mayCommitAgain(plan, outcome); i++) {
+                backoff.pause();
+                lifetime.renewStart();
+                plan = plan(limit);
+                outcome = services.committer().commit(plan);
+            }
         } catch (QuorateException unsent) {
             rollback();
             throw unsent;
@@ -99,6 +116,15 @@ final class TransactionEnd {
             reads.release();
             lifetime.releaseHolds();
         }
+    }
+
+    /// Whether a deadlock's victim may send the same writes again. Its statement cannot run again, and each write keeps its floor.
+    private boolean mayCommitAgain(CommitPlan plan, CommitOutcome outcome) {
+        return plan.optimistic()
+                && writes.isBlind()
+                && outcome
+                        instanceof CommitOutcome.Aborted(AbortReason.Failed(QuorateException error))
+                && error.code() == ErrorCode.DEADLOCK_DETECTED;
     }
 
     void rollback() {
@@ -139,7 +165,7 @@ final class TransactionEnd {
                 needsFresh && !regionDraws ? services.oracle().next() : latestForUpdate(),
                 regionDraws,
                 held != null,
-                options.autocommit(),
+                options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC,
                 batchLimit(written),
                 limit,
                 locks.timeoutMillis(),
@@ -197,8 +223,8 @@ final class TransactionEnd {
             case AbortReason.SchemaChanged() ->
                     Conflicts.rolledBack("a table it uses was altered meanwhile", false);
             case AbortReason.Failed(QuorateException error) ->
-                    rerun && error.code() == ErrorCode.DEADLOCK_DETECTED
-                            ? Conflicts.rolledBack(error.message(), true)
+                    plan.optimistic() && error.code() == ErrorCode.DEADLOCK_DETECTED
+                            ? Conflicts.rolledBack(error.message(), rerun)
                             : error;
             case AbortReason.Unreachable _ when Cancellation.isWanted() -> Cancellation.error();
             case AbortReason.Unreachable(String why) ->

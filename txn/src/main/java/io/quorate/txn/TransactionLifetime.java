@@ -53,6 +53,16 @@ final class TransactionLifetime {
         return begun;
     }
 
+    /// Draws another start timestamp, because the regions refuse one that they have rolled back. The snapshot stays.
+    void renewStart() {
+        Timestamp before = start();
+        if (imported == null) {
+            importSnapshot(before);
+        }
+        startAt(services.oracle().next());
+        services.running().ended(before);
+    }
+
     boolean hasStarted() {
         return age != null;
     }

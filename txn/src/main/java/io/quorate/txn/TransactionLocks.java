@@ -30,7 +30,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -309,6 +311,40 @@ final class TransactionLocks {
                     ErrorCode.LOCK_NOT_AVAILABLE, "a forwarded statement cannot release row locks");
         } else {
             rollbackTo(mark, age.get().start(), _ -> {});
+        }
+    }
+
+    /// Whether the key's lock, or its last upgrade, is from the statement's current run and may be released.
+    boolean isTakenByRun(ByteSlice key) {
+        return table.get(key) != null
+                && table.positionOf(key) >= kept.held()
+                && runs.hasTaken(table.positionOf(key));
+    }
+
+    /// Upgrades a lock of the current run without holding it during the wait, since a holder of KEY SHARE may still update
+    /// the row. Releases it and all later locks, and takes them again at their timestamps. A commit in between is a conflict.
+    void retakeForUpdate(ByteSlice key) {
+        Mark from = new Mark(table.positionOf(key), noted.mark(), buffer.lockBytes());
+        LockLog released = new LockLog();
+        for (int position = from.held(); position < table.mark(); position++) {
+            LockLog.Entry entry = table.entryAt(position);
+            released.put(
+                    entry.key(),
+                    position == from.held()
+                            ? new HeldLock(RowLock.UPDATE, entry.lock().since())
+                            : entry.lock());
+        }
+        releaseSince(from);
+        for (int next = 0; next < released.mark(); ) {
+            HeldLock lock = released.entryAt(next).lock();
+            SortedSet<ByteSlice> keys = new TreeSet<>();
+            while (next < released.mark()
+                    && keys.size() < RELEASED_MAX
+                    && released.entryAt(next).lock().equals(lock)) {
+                keys.add(released.entryAt(next++).key());
+            }
+            takeKeys(keys, lock, WaitPolicy.WAIT, null);
+            buffer.uncountLocks(from.bytes());
         }
     }
 

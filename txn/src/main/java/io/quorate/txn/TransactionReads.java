@@ -237,13 +237,27 @@ final class TransactionReads {
     }
 
     /// The error for an inserted key that exists. That it exists is a read: if a SERIALIZABLE transaction has seen it
-    /// absent, no serial order has both answers.
+    /// absent, or has read anything else that is outdated now, no serial order may have both answers.
     QuorateException duplicateOf(ByteSlice key, boolean autocommit) {
-        if (readSet != null && readSet.contains(key) && snapshots.reader().get(key) == null) {
+        if (readSet != null
+                && snapshots.unvalidatedReader().get(key) == null
+                && (readSet.contains(key) || hasOutdatedReads())) {
             return Conflicts.readChanged(autocommit);
         }
         countAsRead(key);
         return Check.present(buffer.duplicateOf(key), "only an inserted key must not exist");
+    }
+
+    private boolean hasOutdatedReads() {
+        List<KeyRange> spans = toValidate(_ -> false);
+        return !spans.isEmpty()
+                && services.committer()
+                                .validate(
+                                        lifetime.start(),
+                                        spans,
+                                        lifetime.transactionSnapshot(),
+                                        services.oracle().next())
+                        != null;
     }
 
     void release() {

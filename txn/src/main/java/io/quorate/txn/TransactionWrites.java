@@ -15,6 +15,7 @@ import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.commit.CommitPlan;
 import io.quorate.txn.internal.BlindInserts;
+import io.quorate.txn.read.SnapshotReader;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -192,8 +193,7 @@ final class TransactionWrites {
             Map<ByteSlice, ByteSlice> found =
                     keys.isEmpty()
                             ? Map.of()
-                            : snapshots
-                                    .reader()
+                            : duplicateReader()
                                     .getAll(keys.stream().sorted().toList(), ValueBudget.ofLocks());
             for (ByteSlice key : keys) {
                 if (found.containsKey(key)) {
@@ -201,6 +201,13 @@ final class TransactionWrites {
                 }
             }
         }
+    }
+
+    /// At READ COMMITTED a key that was committed during the statement is a duplicate too.
+    private SnapshotReader duplicateReader() {
+        return options.isolation() == Isolation.READ_COMMITTED
+                ? snapshots.unvalidatedReader(services.oracle().next())
+                : snapshots.reader();
     }
 
     Timestamp readElsewhere() {

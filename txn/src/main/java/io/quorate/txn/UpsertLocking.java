@@ -22,16 +22,27 @@ final class UpsertLocking implements UpsertLocks {
     private final TransactionLocks locks;
     private final Snapshots snapshots;
     private final RowLocking locking;
+    private final ConstraintReads constraints;
     private final boolean updates;
+    private final StatementRuns runs;
+
+    /// The keys whose writers the last lookup has waited for.
+    private List<ByteSlice> awaited = List.of();
 
     /// Where lookups read after a conflict; null for the statement's snapshot.
     private StatementView.@Nullable Snapshot newer;
 
-    UpsertLocking(TransactionParts parts, RowLocking locking, boolean updates) {
+    UpsertLocking(
+            TransactionParts parts,
+            RowLocking locking,
+            ConstraintReads constraints,
+            boolean updates) {
+        this.constraints = constraints;
         this.parts = parts;
         this.locking = locking;
         this.updates = updates;
         locks = parts.locks();
+        runs = locks.runs();
         snapshots = parts.snapshots();
     }
 
@@ -48,6 +59,7 @@ final class UpsertLocking implements UpsertLocks {
         } else if (!locks.withoutWaiting(repeated)) {
             return Outcome.CONTENDED;
         }
+        runs.noteSkipped(awaited);
         if (newer == null) {
             return Outcome.DECIDED;
         }
@@ -90,6 +102,12 @@ final class UpsertLocking implements UpsertLocks {
         } finally {
             resumeRuns.run();
         }
+    }
+
+    @Override
+    public void awaitWriters(List<ByteSlice> keys) {
+        awaited = keys.stream().filter(key -> !runs.wasSkipped(key)).toList();
+        constraints.awaitWriters(awaited);
     }
 
     @Override

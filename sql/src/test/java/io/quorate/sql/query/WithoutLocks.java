@@ -2,10 +2,12 @@ package io.quorate.sql.query;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
+import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.ConstraintTransaction;
 import io.quorate.txn.internal.UpsertLocks;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The constraint checks of a transaction in memory, which has no other to wait for.
 public interface WithoutLocks extends ConstraintTransaction, UpsertLocks {
@@ -16,6 +18,17 @@ public interface WithoutLocks extends ConstraintTransaction, UpsertLocks {
 
     @Override
     default void guard(List<ByteSlice> keys, RowLock mode) {}
+
+    @Override
+    default @Nullable ByteSlice getNewest(ByteSlice key) {
+        return ((Transaction) this).get(key);
+    }
+
+    @Override
+    default boolean withoutWaiting(Runnable work) {
+        work.run();
+        return true;
+    }
 
     @Override
     default void requireVisible(ByteSlice key) {}

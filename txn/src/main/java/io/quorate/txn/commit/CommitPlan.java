@@ -21,7 +21,7 @@ import java.util.List;
 /// @param forUpdate the commit lies after this; not before the for-update timestamp of any lock
 /// @param regionDraws whether a computed commit must also lie after a timestamp that the primary's region draws
 /// @param locked whether it holds pessimistic locks
-/// @param restartable whether an abort only makes its one statement run again
+/// @param optimistic whether it has run without row locks, which makes it the victim of any deadlock
 /// @param batchLimit of its prewrites, and of the commits of its secondary keys
 /// @param limit the end of the schema lease
 /// @param lockTimeoutMillis how long to wait for others' locks; 0 without end
@@ -35,7 +35,7 @@ public record CommitPlan(
         Timestamp forUpdate,
         boolean regionDraws,
         boolean locked,
-        boolean restartable,
+        boolean optimistic,
         BatchLimit batchLimit,
         CommitLimit limit,
         long lockTimeoutMillis,

@@ -82,7 +82,7 @@ final class Prewriter {
                         plan.start(),
                         plan.lockTimeoutMillis(),
                         !onePhase || plan.locked(),
-                        plan.restartable())) {
+                        plan.optimistic())) {
             Waiting waiting = new Waiting(wait);
             while (!givenUp) {
                 PrewriteResult result = tryOnce(mutations, onePhase, protocol, waiting);

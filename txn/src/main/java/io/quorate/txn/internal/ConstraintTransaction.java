@@ -31,6 +31,12 @@ public interface ConstraintTransaction {
     /// a single snapshot fails if that lacks the key.
     void requireVisible(ByteSlice key);
 
+    /// The transaction's own version of a key, or else the newest committed one. SERIALIZABLE does not validate this read.
+    @Nullable ByteSlice getNewest(ByteSlice key);
+
+    /// Runs work that takes locks. If one would have to wait, all of them are released and the result is false.
+    boolean withoutWaiting(Runnable work);
+
     /// Waits for the open transactions that have changed or deleted rows of the snapshot, and takes no lock. If a row is gone,
     /// it throws as for a newer row.
     ///

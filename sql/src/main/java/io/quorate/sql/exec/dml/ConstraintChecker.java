@@ -30,6 +30,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.BlindInserts;
+import io.quorate.txn.internal.ConstraintTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -202,6 +203,7 @@ final class ConstraintChecker {
             switch (action) {
                 case NO_ACTION, RESTRICT -> {
                     if (!targets.rows().isEmpty()) {
+                        requireStillReferring(dependent, targets);
                         throw stillReferenced(change);
                     }
                 }
@@ -211,6 +213,25 @@ final class ConstraintChecker {
         }
         if (stillReferring) {
             handle(change, Action.NO_ACTION);
+        }
+    }
+
+    /// KEY SHARE ignores updates. If the first row has left its parent since the snapshot, a stronger lock reports that conflict.
+    private void requireStillReferring(TableKeys.Dependent dependent, TargetRows targets) {
+        Transaction transaction = frame.run().latest();
+        if (transaction.isOptimistic()) {
+            return;
+        }
+        @Nullable Object[] row = targets.rows().iterator().next();
+        ByteSlice key = targets.keyOf(row);
+        ByteSlice newest = ConstraintTransaction.of(transaction).getNewest(key);
+        if (newest == null
+                || ConstraintChecks.differ(
+                        dependent.table().rows().table(),
+                        row,
+                        TableWriter.ofAction(dependent.table(), frame).decode(key, newest),
+                        dependent.positions())) {
+            transaction.lock(List.of(key), RowLock.SHARE, WaitPolicy.WAIT);
         }
     }
 
@@ -233,7 +254,7 @@ final class ConstraintChecker {
     /// The lock that an action takes on the referring rows.
     private static RowLock lockFor(Gone change, Action action) {
         return switch (action) {
-            case NO_ACTION, RESTRICT -> RowLock.SHARE;
+            case NO_ACTION, RESTRICT -> RowLock.KEY_SHARE;
             case CASCADE -> change.newRow() == null ? RowLock.UPDATE : RowLock.NO_KEY_UPDATE;
             case SET_NULL, SET_DEFAULT -> RowLock.NO_KEY_UPDATE;
         };
@@ -392,13 +413,29 @@ final class ConstraintChecker {
         if (wanted.isEmpty()) {
             return;
         }
+        lockInOrder(
+                List.copyOf(wanted.keySet()),
+                key -> wanted.getOrDefault(key, List.of()).forEach(onMissing));
+    }
+
+    /// Halves the keys until the one to wait for is alone, so that an earlier violation is reported without a wait.
+    private void lockInOrder(List<ByteSlice> keys, Consumer<ByteSlice> onMissing) {
         Cancellation.check();
-        List<ByteSlice> keys = new ArrayList<>(wanted.keySet());
+        if (keys.size() == 1) {
+            lockAtOnce(keys, onMissing);
+        } else if (!ConstraintTransaction.of(frame.run().latest())
+                .withoutWaiting(() -> lockAtOnce(keys, onMissing))) {
+            lockInOrder(keys.subList(0, keys.size() / 2), onMissing);
+            lockInOrder(keys.subList(keys.size() / 2, keys.size()), onMissing);
+        }
+    }
+
+    private void lockAtOnce(List<ByteSlice> keys, Consumer<ByteSlice> onMissing) {
         Transaction transaction = frame.context().transaction();
         List<LockedRow> locked = transaction.lock(keys, RowLock.KEY_SHARE, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
             if (locked.get(i).value() == null) {
-                wanted.getOrDefault(keys.get(i), List.of()).forEach(onMissing);
+                onMissing.accept(keys.get(i));
             }
         }
     }

@@ -67,8 +67,9 @@ public final class InsertOperator extends ChangeOperator {
             return;
         }
         @Nullable Object[] row = writer.own(given);
-        writer.check(row);
+        writer.checkForTable(row);
         writer.insert(writer.newKey(row), row);
+        writer.checkViews(row);
         changed(row);
     }
 }

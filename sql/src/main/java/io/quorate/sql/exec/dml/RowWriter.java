@@ -83,18 +83,22 @@ final class RowWriter implements TableWriter {
 
     @Override
     public void checkViews(@Nullable Object[] row) {
-        checkStatement(row, BoundCheck.Kind.VIEW, BoundCheck.Kind.PARTITION);
+        checkStatement(row, BoundCheck.Kind.VIEW);
+    }
+
+    /// Refuses a row outside the partition that the statement names (23514).
+    void checkPartition(@Nullable Object[] row) {
+        checkStatement(row, BoundCheck.Kind.PARTITION);
     }
 
     /// Refuses a row that row-level security does not let the statement write (42501).
     void checkPolicies(@Nullable Object[] row, BoundCheck.Kind kind) {
-        checkStatement(row, kind, kind);
+        checkStatement(row, kind);
     }
 
-    private void checkStatement(
-            @Nullable Object[] row, BoundCheck.Kind kind, BoundCheck.Kind orKind) {
+    private void checkStatement(@Nullable Object[] row, BoundCheck.Kind kind) {
         for (PlanNode.NamedCheck check : statementChecks) {
-            if ((check.kind() == kind || check.kind() == orKind)
+            if (check.kind() == kind
                     && !transaction.beforeStatement(() -> frame.passes(check.condition(), row))) {
                 throw violated(check, row);
             }
@@ -116,6 +120,7 @@ final class RowWriter implements TableWriter {
         compute(row, false);
         checkPolicies(row, policies);
         checkComputed(row);
+        checkPartition(row);
     }
 
     /// The table's constraints, for a row that has its generated columns.

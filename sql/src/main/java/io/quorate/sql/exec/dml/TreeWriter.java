@@ -83,6 +83,7 @@ final class TreeWriter implements TableWriter {
         copyBack(member, stored, row);
         root.checkPolicies(row, policies);
         writerOf(member).checkComputed(stored);
+        root.checkPartition(row);
         return stored;
     }
 

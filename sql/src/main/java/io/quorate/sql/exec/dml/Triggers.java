@@ -128,9 +128,10 @@ public final class Triggers {
     @Nullable Object @Nullable [] insert(TableWriter writer, @Nullable Object[] given) {
         @Nullable Object[] row = beforeInsert(writer, given);
         if (row != null) {
-            writer.check(row);
+            writer.checkForTable(row);
             ByteSlice key = writer.newKey(row);
             writer.insert(key, row);
+            writer.checkViews(row);
             afterInsert(key, row);
         }
         return row;

@@ -7,7 +7,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
-import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TriggerDescriptor.Event;
@@ -58,9 +57,6 @@ public final class UpsertOperator extends ChangeOperator {
     private final Transaction transaction;
     private final UpsertLocks locks;
 
-    /// CHECK OPTION applies only to rows that are written; a partition's bound to every proposed row.
-    private final boolean checksViewLate;
-
     // Looked up by key only. The key of the row under each arbiter key, this statement's writes
     // included;
     // null where there is none.
@@ -93,11 +89,7 @@ public final class UpsertOperator extends ChangeOperator {
         this.node = node;
         this.conflict = conflict;
         this.table = node.table().rows().table();
-        List<PlanNode.NamedCheck> checks = node.table().viewChecks();
-        checksViewLate =
-                !checks.isEmpty()
-                        && checks.stream()
-                                .noneMatch(check -> check.kind() == BoundCheck.Kind.PARTITION);
+
         this.transaction = frame.run().latest();
         locks = ConstraintTransaction.of(transaction).upsertLocks(conflict.updates());
     }
@@ -135,11 +127,7 @@ public final class UpsertOperator extends ChangeOperator {
         if (row == null) {
             return;
         }
-        if (checksViewLate) {
-            writer.checkForTable(row);
-        } else {
-            writer.check(row);
-        }
+        writer.checkForTable(row);
         batch.add(proposal(writer, row));
         batchBytes += ValueSize.ofRow(row);
         if (isRowByRow || batch.size() == LOCK_BATCH_KEYS || batchBytes >= LOCK_BATCH_BYTES) {
@@ -245,7 +233,7 @@ public final class UpsertOperator extends ChangeOperator {
                 }
             }
         }
-        ConstraintTransaction.of(transaction).awaitWriters(List.copyOf(present));
+        locks.awaitWriters(List.copyOf(present));
         locks.lockAbsent(List.copyOf(absent));
     }
 
@@ -340,14 +328,13 @@ public final class UpsertOperator extends ChangeOperator {
     }
 
     private void insert(Proposal proposal, TableWriter writer) {
-        if (checksViewLate) {
-            writer.checkViews(proposal.row());
-        }
+
         List<IndexDescriptor> absent =
                 node.table().members() == null
                         ? conflict.arbiters()
                         : proposal.arbiters().stream().map(Arbiter::index).toList();
         writer.insert(proposal.key(), proposal.row(), absent);
+        writer.checkViews(proposal.row());
         wrote(proposal.key(), proposal.arbiters());
         if (triggers != null) {
             triggers.afterInsert(proposal.key(), proposal.row());

@@ -15,6 +15,7 @@ import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InsertChecks;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
 
     /// How often it runs again as a deadlock's victim. A cycle through a lock of its session comes back each time.
     private static final int DEADLOCK_RETRIES = 2;
+
+    /// The SQLSTATEs, or their classes, of errors that the values of a row cause.
+    private static final List<String> ROW_ERRORS = List.of("21", "22", "23", "42501", "44", "P0");
 
     private final StatementRunner runner;
     private final TransactionState transactions;
@@ -99,7 +103,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                             } catch (QuorateException error) {
                                 // PostgreSQL meets a duplicate before it looks at the next row, or
                                 // at a foreign key.
-                                if (error.sqlState().startsWith("23")
+                                if (ROW_ERRORS.stream().anyMatch(error.sqlState()::startsWith)
                                         && error.code() != ErrorCode.UNIQUE_VIOLATION
                                         && context.transaction() instanceof InsertChecks inserts) {
                                     inserts.checkInserts();
