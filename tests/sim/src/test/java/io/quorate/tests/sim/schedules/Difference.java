@@ -107,6 +107,20 @@ enum Difference {
         }
     },
 
+    /// PostgreSQL waits despite NOWAIT when KEY SHARE meets a lock on an uncommitted version of the row.
+    IGNORED_NOWAIT {
+        @Override
+        History remove(History history, Oracle oracle) {
+            return history.replace(
+                    event ->
+                            event.failedWith("55P03")
+                                    && event.step().sql().endsWith("FOR KEY SHARE NOWAIT")
+                                    && oracle.saw(theirs ->
+                                            theirs.step().equals(event.step()) && theirs.waited()),
+                    Difference::forcedFailure);
+        }
+    },
+
     /// A statement outside a block may violate a constraint without waiting, as if it had run before the open transactions.
     /// Any statement may report another violation before it checks its keys for duplicates.
     EARLY_VIOLATION {
