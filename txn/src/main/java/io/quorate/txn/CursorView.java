@@ -13,6 +13,7 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.WriteHorizon;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.read.MovedRows;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,10 @@ final class CursorView implements InternalTransaction.InternalView {
     private final WriteHorizon horizon;
     private final int hiddenAtStart;
     private StatementView.Snapshot snapshot;
-    private boolean areRowsGone;
+    private final MovedRows moved;
+
+    /// Null while the view has its first snapshot.
+    private MovedRows.@Nullable Window window;
 
     CursorView(
             TransactionParts parts,
@@ -44,6 +48,7 @@ final class CursorView implements InternalTransaction.InternalView {
         this.reads = reads;
         this.locking = locking;
         this.snapshot = snapshots.snapshot();
+        this.moved = new MovedRows(snapshot.timestamp(), snapshots::unvalidatedReader);
         this.horizon = buffer.horizon();
         this.hiddenAtStart = buffer.hiddenFrom();
     }
@@ -96,7 +101,9 @@ final class CursorView implements InternalTransaction.InternalView {
         LockedRow row = locking.lock(List.of(key), mode, wait).getFirst();
         ByteSlice value =
                 mode == RowLock.KEY_SHARE && row.value() != null ? reads.get(key) : row.value();
-        areRowsGone |= !row.skipped() && value == null;
+        if (!row.skipped() && value == null) {
+            moved.noteGone(key);
+        }
         return row.skipped() || value == null
                 ? null
                 : new LatestRow(value, refresh && !value.equals(seen));
@@ -104,15 +111,20 @@ final class CursorView implements InternalTransaction.InternalView {
 
     @Override
     public boolean renewIfRowsAreGone() {
-        if (!areRowsGone || isolation != Isolation.READ_COMMITTED) {
+        if (moved.isEmpty() || isolation != Isolation.READ_COMMITTED) {
             return false;
         }
-        areRowsGone = false;
         snapshots.renew();
-        snapshot = snapshots.snapshot();
+        window = moved.next(snapshot.timestamp(), snapshots.timestamp());
+        snapshot = snapshots.choose(window.after());
         if (!isPlanValid.getAsBoolean()) {
             throw Conflicts.newerRow(false);
         }
         return true;
+    }
+
+    @Override
+    public boolean isCandidate(ByteSlice key) {
+        return window == null || moved.isWrittenIn(window, key);
     }
 }

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -519,6 +520,15 @@ final class PercolatorTransaction
     public @Nullable ByteSlice getNewest(ByteSlice key) {
         return snapshots.<@Nullable ByteSlice>at(
                 snapshots.forCheck(Timestamp.MAX), () -> reads.get(key));
+    }
+
+    @Override
+    public void requireUnchanged(ByteSlice key) {
+        if (!locking.isPessimistic()
+                && snapshots.hasNestedSnapshots()
+                && !Objects.equals(reads.get(key), getNewest(key))) {
+            throw Conflicts.newerRow(true);
+        }
     }
 
     @Override

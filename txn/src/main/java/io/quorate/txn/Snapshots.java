@@ -46,6 +46,8 @@ final class Snapshots {
     /// Whether the running statement has asked for its snapshot.
     private boolean isUsed;
 
+    private boolean hasNestedSnapshots;
+
     Snapshots(
             Services services,
             Isolation isolation,
@@ -205,6 +207,7 @@ final class Snapshots {
     /// Puts the view aside while other statements run inside this one; the result restores it. The transaction's hold on
     /// garbage collection covers it meanwhile.
     Runnable suspend() {
+        hasNestedSnapshots = isPerStatement;
         StatementView suspended = view;
         Runnable check = planCheck;
         boolean wasUsed = isUsed;
@@ -217,6 +220,11 @@ final class Snapshots {
             planCheck = check;
             isUsed = wasUsed;
         };
+    }
+
+    /// Whether a statement of this transaction has run others inside it, which take snapshots of their own.
+    boolean hasNestedSnapshots() {
+        return hasNestedSnapshots;
     }
 
     /// The committed value of a key in the view.

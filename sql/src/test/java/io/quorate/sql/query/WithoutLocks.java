@@ -25,6 +25,9 @@ public interface WithoutLocks extends ConstraintTransaction, UpsertLocks {
     }
 
     @Override
+    default void requireUnchanged(ByteSlice key) {}
+
+    @Override
     default boolean withoutWaiting(Runnable work) {
         work.run();
         return true;

@@ -34,6 +34,10 @@ public interface ConstraintTransaction {
     /// The transaction's own version of a key, or else the newest committed one. SERIALIZABLE does not validate this read.
     @Nullable ByteSlice getNewest(ByteSlice key);
 
+    /// For a key that makes a check fail. An optimistic READ COMMITTED statement runs again if the key has changed, and a
+    /// function or trigger may have seen that. In pessimistic mode the key's lock does this.
+    void requireUnchanged(ByteSlice key);
+
     /// Runs work that takes locks. If one would have to wait, all of them are released and the result is false.
     boolean withoutWaiting(Runnable work);
 

@@ -96,8 +96,11 @@ public interface InternalTransaction extends Transaction, NestingTransaction {
         @Override
         @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait);
 
-        /// Inside [#read]: moves the view to a new snapshot if [#lock] has found a row gone, which may exist under another
+        /// Inside [#read]: moves the view to a later snapshot if [#lock] has found a row gone, which may exist under another
         /// key now. Returns whether it did.
         boolean renewIfRowsAreGone();
+
+        /// Whether a row of the view may be one of its first snapshot, under this key or another.
+        boolean isCandidate(ByteSlice key);
     }
 }

@@ -219,11 +219,12 @@ final class ConstraintChecker {
     /// KEY SHARE ignores updates. If the first row has left its parent since the snapshot, a stronger lock reports that conflict.
     private void requireStillReferring(TableKeys.Dependent dependent, TargetRows targets) {
         Transaction transaction = frame.run().latest();
-        if (transaction.isOptimistic()) {
-            return;
-        }
         @Nullable Object[] row = targets.rows().iterator().next();
         ByteSlice key = targets.keyOf(row);
+        if (transaction.isOptimistic()) {
+            ConstraintTransaction.of(transaction).requireUnchanged(key);
+            return;
+        }
         ByteSlice newest = ConstraintTransaction.of(transaction).getNewest(key);
         if (newest == null
                 || ConstraintChecks.differ(
@@ -435,6 +436,7 @@ final class ConstraintChecker {
         List<LockedRow> locked = transaction.lock(keys, RowLock.KEY_SHARE, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
             if (locked.get(i).value() == null) {
+                ConstraintTransaction.of(frame.run().latest()).requireUnchanged(keys.get(i));
                 onMissing.accept(keys.get(i));
             }
         }

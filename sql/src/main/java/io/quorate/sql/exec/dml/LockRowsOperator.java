@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Locks the rows that pass, for FOR UPDATE and its weaker forms. After a row that is newer than the snapshot, the
 /// transaction has the statement run again. A cursor cannot do that, and rechecks the row instead. If a row is gone, its key may
-/// have changed: the cursor then ends with the rows of a newer snapshot that it has not returned.
+/// have changed: the cursor then ends with the matching rows that the same commit wrote.
 ///
 /// Rows that are certain to be asked for are locked in batches. No other row is locked before it is asked for.
 public final class LockRowsOperator implements Operator {
@@ -181,7 +181,12 @@ public final class LockRowsOperator implements Operator {
                     node.targets().stream()
                             .map(target -> TargetRows.keyAt(row, target.keySlot()))
                             .toList();
-            @Nullable Object[] latest = returned.contains(keys) ? null : lockLatest(cursor, row);
+            if (returned.contains(keys)
+                    || (cursor instanceof InternalView renewed
+                            && keys.stream().noneMatch(renewed::isCandidate))) {
+                continue;
+            }
+            @Nullable Object[] latest = lockLatest(cursor, row);
             if (latest != null) {
                 noteReturned(keys);
                 return latest;
