@@ -162,6 +162,8 @@ final class TargetRows implements AutoCloseable {
 
     /// Reads and, unless the commit looks for conflicts, locks. Rows that are gone by the time they are
     /// locked are left out, and those that another change of the same statement was faster to write.
+    ///
+    /// @param mode with KEY SHARE, which allows no change and only proves that a row exists, the first row is enough
     static TargetRows read(Operator input, int keySlot, RowLock mode, Frame frame) {
         return read(input, keySlot, mode, false, frame);
     }
@@ -182,6 +184,7 @@ final class TargetRows implements AutoCloseable {
         Set<ByteSlice> seen = new HashSet<>();
         List<@Nullable Object[]> batch = new ArrayList<>();
         long batchBytes = 0;
+        boolean needsOne = mode == RowLock.KEY_SHARE;
         for (@Nullable Object[] row : found) {
             ByteSlice key = targets.keyOf(row);
             if (isPlain && frame.context().transaction().mayLeaveOut(key, mode)) {
@@ -196,11 +199,15 @@ final class TargetRows implements AutoCloseable {
                 batch.add(row);
                 batchBytes += ValueSize.ofRow(row);
             }
-            if (batch.size() == ChangeOperator.LOCK_BATCH_KEYS
+            if (needsOne
+                    || batch.size() == ChangeOperator.LOCK_BATCH_KEYS
                     || batchBytes >= ChangeOperator.LOCK_BATCH_BYTES) {
                 targets.lock(batch, mode, frame);
                 batch.clear();
                 batchBytes = 0;
+            }
+            if (needsOne && !targets.rows.isEmpty()) {
+                break;
             }
         }
         targets.lock(batch, mode, frame);
