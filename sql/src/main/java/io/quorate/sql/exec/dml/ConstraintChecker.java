@@ -101,8 +101,11 @@ final class ConstraintChecker {
             case Gone each -> {
                 Cancellation.check();
                 gone.remove();
-                if (!(referring.isEmpty() && distinct.isEmpty())
-                        && Triggers.exist(each.dependent().table())) {
+                // The search may wait, so an earlier violation is reported first.
+                boolean followsLookup = !referring.isEmpty() && each.action() == Action.NO_ACTION;
+                if (followsLookup
+                        || (!(referring.isEmpty() && distinct.isEmpty())
+                                && Triggers.exist(each.dependent().table()))) {
                     flush();
                 }
                 handle(each, each.action());
