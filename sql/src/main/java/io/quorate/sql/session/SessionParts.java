@@ -123,7 +123,12 @@ final class SessionParts implements AutoCloseable {
                         new SessionTriggers(session, routines, services.binder()));
         runner =
                 new StatementRunner(
-                        functions, workspaces, services.statistics(), services.stages(), notices);
+                        functions,
+                        workspaces,
+                        services.statistics(),
+                        services.stages(),
+                        notices,
+                        statements.planner()::constraintsOf);
         bodies =
                 new SessionBodies(
                         session, runner, statements.planner(), memory, workspaces, cursors);

@@ -11,20 +11,24 @@ import io.quorate.sql.plan.TableKeys;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Carries pending checks of foreign keys over to a changed schema that still has their constraints. A check's own table
 /// keeps its row keys, because statements that would move them are refused while it is pending.
-final class CheckReplanner {
+public final class CheckReplanner {
+    /// Plans the constraints of a table.
+    public interface Planning {
+        ChangedTable constraintsOf(long table, Schema schema);
+    }
+
     private final Schema schema;
-    private final LongFunction<ChangedTable> planning;
+    private final Planning planning;
 
     // Both are looked up by key only.
     private final Map<Long, ChangedTable> planned = new HashMap<>();
     private final IdentityHashMap<TableDescriptor, Boolean> outdated = new IdentityHashMap<>();
 
-    CheckReplanner(Schema schema, LongFunction<ChangedTable> planning) {
+    public CheckReplanner(Schema schema, Planning planning) {
         this.schema = schema;
         this.planning = planning;
     }
@@ -46,12 +50,13 @@ final class CheckReplanner {
         return outdated.computeIfAbsent(table, old -> !old.equals(schema.table(old.oid())));
     }
 
-    Pending current(Pending check) {
+    public Pending current(Pending check) {
         if (!isOutdated(check)) {
             return check;
         }
         TableDescriptor before = check.table().rows().table();
-        ChangedTable table = planned.computeIfAbsent(before.oid(), planning::apply);
+        ChangedTable table =
+                planned.computeIfAbsent(before.oid(), oid -> planning.constraintsOf(oid, schema));
         TableDescriptor after = table.rows().table();
         return switch (check) {
             case Referring each ->

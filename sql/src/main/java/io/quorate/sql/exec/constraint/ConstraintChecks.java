@@ -175,16 +175,22 @@ public final class ConstraintChecks {
                 };
     }
 
-    /// @param locker takes the table locks of each check before it is queued
+    /// @param locker takes the table locks of each check that is not deferred
     public void lockTablesWith(Consumer<Pending> locker) {
         lockTables = locker;
     }
 
     private void queue(Pending check) {
-        lockTables.accept(check);
+        lockUnlessDeferred(check);
         queuedBytes += bytesOf(check);
         StatementMemory.need(queuedBytes);
         add(check);
+    }
+
+    private void lockUnlessDeferred(Pending check) {
+        if (deferred == null || !deferred.isDeferred(check)) {
+            lockTables.accept(check);
+        }
     }
 
     /// Queues a check whose memory is counted already.
@@ -464,6 +470,10 @@ public final class ConstraintChecks {
         TriggerQueue.Round events = triggers == null ? null : triggers.nextRound();
         if (events == null && roundStart == queue.size()) {
             return null;
+        }
+        if (deferred != null && !deferred.hasDefaultModes()) {
+            // A function may have run SET CONSTRAINTS since they were queued.
+            queue.subList(roundStart, queue.size()).forEach(each -> lockUnlessDeferred(each.check));
         }
         EventRound round = new EventRound(queue.subList(roundStart, queue.size()), events);
         roundStart = queue.size();

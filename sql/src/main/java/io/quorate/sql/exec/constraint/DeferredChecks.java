@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -232,7 +231,7 @@ public final class DeferredChecks {
     /// other keys, and an index that a check searches may be gone.
     ///
     /// @param planning plans the constraints of a table in the changed schema
-    public void replan(Supplier<Schema> changed, LongFunction<PlanNode.ChangedTable> planning) {
+    public void replan(Supplier<Schema> changed, CheckReplanner.Planning planning) {
         if (pending.isEmpty()) {
             return;
         }

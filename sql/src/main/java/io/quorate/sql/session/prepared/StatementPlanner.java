@@ -1,5 +1,6 @@
 package io.quorate.sql.session.prepared;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Clock;
@@ -18,13 +19,16 @@ import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.SchemaReads.Recorded;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.PrunedPlans;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.plancache.RecordedNames;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SessionFormat;
@@ -204,6 +208,14 @@ public final class StatementPlanner {
             handle.parameterChecks(plan);
         }
         return authorize(plan);
+    }
+
+    /// Plans the constraints of a table that has pending checks.
+    public PlanNode.ChangedTable constraintsOf(long oid, Schema schema) {
+        TableDescriptor table = Check.present(schema.table(oid), "its checks are pending");
+        // The plan of a change has all constraints of its table. This one never runs.
+        Statement delete = Statements.delete(Relations.ownRows(table, null), null);
+        return ((PlanNode.Delete) planForSystem(delete, schema).physical().root()).table();
     }
 
     /// A plan that the system runs for itself. It needs no privileges, and sees the rows that policies hide.

@@ -21,13 +21,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Admits tables during a run, as [Admission] does before it: a partition with its first row, and the other table of a
 /// foreign key with its first check or action.
 final class RunLocks implements OnDemandLocks {
     private final TransactionState transactions;
     private final Schema schema;
-    private final CompiledPlan plan;
+    private final @Nullable CompiledPlan plan;
     private final boolean canRestart;
     private final Set<TableKeys> admittedMembers = new HashSet<>();
 
@@ -36,8 +37,13 @@ final class RunLocks implements OnDemandLocks {
 
     private boolean isOutdated;
 
+    /// @param plan null for deferred checks
     /// @param canRestart see [RowStatement#canRestart]
-    RunLocks(TransactionState transactions, Schema schema, CompiledPlan plan, boolean canRestart) {
+    RunLocks(
+            TransactionState transactions,
+            Schema schema,
+            @Nullable CompiledPlan plan,
+            boolean canRestart) {
         this.transactions = transactions;
         this.schema = schema;
         this.plan = plan;
@@ -51,7 +57,11 @@ final class RunLocks implements OnDemandLocks {
         if (!admittedMembers.contains(member)) {
             admit(
                     member.table(),
-                    PlanLocks.ofMember(plan.physical(), members, number, !canRestart),
+                    PlanLocks.ofMember(
+                            Check.present(plan, "checks write no rows").physical(),
+                            members,
+                            number,
+                            !canRestart),
                     member.reached());
             admittedMembers.add(member);
         }
@@ -98,7 +108,7 @@ final class RunLocks implements OnDemandLocks {
         SchemaGuard guard = transactions.guard();
         long waits = transactions.locks().waits();
         wanted.forEach(guard::lock);
-        if ((guard.catchUpAfter(waits) && !guard.isCurrent(schema, plan))
+        if ((guard.catchUpAfter(waits) && (plan == null || !guard.isCurrent(schema, plan)))
                 || !guard.admitOnDemand(schema, reached)) {
             throw outdated(table);
         }

@@ -14,6 +14,7 @@ import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.constraint.CheckReplanner;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Stages;
@@ -48,6 +49,7 @@ public final class StatementRunner {
     private final StatisticsKeeper statistics;
     private final Stages stages;
     private final NoticeQueue notices;
+    private final CheckReplanner.Planning planning;
     private final Admission admission;
     private final Admission.TransactionSource inSession;
 
@@ -64,7 +66,9 @@ public final class StatementRunner {
             Workspaces workspaces,
             StatisticsKeeper statistics,
             Stages stages,
-            NoticeQueue notices) {
+            NoticeQueue notices,
+            CheckReplanner.Planning planning) {
+        this.planning = planning;
         this.functions = functions;
         this.workspaces = workspaces;
         this.statistics = statistics;
@@ -263,7 +267,7 @@ public final class StatementRunner {
                         });
     }
 
-    /// Runs deferred checks, on newer snapshots while they meet newer rows.
+    /// Locks the tables of deferred checks and runs them, again while they meet newer rows or definitions.
     private void checkDeferred(List<ConstraintChecks.Pending> checks) {
         StatementContext parent = beginUtility();
         retrying(
@@ -273,9 +277,15 @@ public final class StatementRunner {
 
                     @Override
                     public Boolean run() {
-                        DeferredChecker.check(
-                                checks,
-                                child(parent, transactions.schema()).execution(NO_PARAMETERS));
+                        Schema schema = transactions.schema();
+                        // First, because a retry undoes the statement that began last.
+                        StatementContext context = child(parent, schema);
+                        List<ConstraintChecks.Pending> current =
+                                checks.stream()
+                                        .map(new CheckReplanner(schema, planning)::current)
+                                        .toList();
+                        current.forEach(new RunLocks(transactions, schema, null, true)::lock);
+                        DeferredChecker.check(current, context.execution(NO_PARAMETERS));
                         return true;
                     }
 

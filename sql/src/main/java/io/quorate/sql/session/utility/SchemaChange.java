@@ -31,7 +31,6 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlStatementSession;
 import io.quorate.sql.ddl.PastQuery;
 import io.quorate.sql.ddl.online.JobSession;
-import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.CompiledPlan;
@@ -51,7 +50,6 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.Statements;
-import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.routine.SessionRoutines;
@@ -159,16 +157,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     /// Once the statement has succeeded: plans the transaction's pending checks for the schema that it leaves.
     void replanPendingChecks() {
-        transactions.deferred().replan(transactions::schema, this::constraintsOf);
-    }
-
-    private PlanNode.ChangedTable constraintsOf(long oid) {
-        Schema schema = transactions.schema();
-        TableDescriptor table = Check.present(schema.table(oid), "its checks are pending");
-        // The plan of a change has all constraints of its table. This one never runs.
-        Statement delete = Statements.delete(Relations.ownRows(table, null), null);
-        PlanNode root = planner.planForSystem(delete, schema).physical().root();
-        return ((PlanNode.Delete) root).table();
+        transactions.deferred().replan(transactions::schema, planner::constraintsOf);
     }
 
     @Override
