@@ -1,6 +1,6 @@
 package io.quorate.sql.function;
 
-import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.type.value.HeapSize;
 import org.jspecify.annotations.Nullable;
 
 /// The running state of one aggregate over one group. For one thread.

@@ -7,7 +7,6 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.VersionPage;
-import io.quorate.sql.bind.query.Selection;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.Partitioning.Strategy;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.CollationKeys;
+import io.quorate.sql.type.value.PartitionHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

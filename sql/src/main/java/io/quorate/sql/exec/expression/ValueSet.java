@@ -2,9 +2,9 @@ package io.quorate.sql.exec.expression;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
-import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.value.Datums;
+import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

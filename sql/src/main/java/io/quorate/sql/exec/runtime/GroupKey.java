@@ -1,8 +1,8 @@
 package io.quorate.sql.exec.runtime;
 
-import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.value.Datums;
+import io.quorate.sql.type.value.HeapSize;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.spill;
 
+import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

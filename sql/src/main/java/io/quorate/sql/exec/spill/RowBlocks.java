@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.spill;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.spill;
 import io.quorate.common.check.Check;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.portal.Cursors;
@@ -16,6 +15,7 @@ import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.value.HeapSize;
 import org.jspecify.annotations.Nullable;
 
 /// DECLARE, FETCH, MOVE and CLOSE.

@@ -1,4 +1,4 @@
-package io.quorate.sql.partition;
+package io.quorate.sql.type.value;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
@@ -58,7 +58,7 @@ public final class PartitionHash {
     }
 
     /// NULL adds nothing.
-    static long of(List<SqlType> types, @Nullable Object[] values) {
+    public static long of(List<SqlType> types, @Nullable Object[] values) {
         long hash = 0;
         for (int i = 0; i < values.length; i++) {
             Object value = values[i];

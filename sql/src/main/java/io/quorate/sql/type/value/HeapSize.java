@@ -1,4 +1,4 @@
-package io.quorate.sql.exec.spill;
+package io.quorate.sql.type.value;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.json.Json;
@@ -11,8 +11,6 @@ import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.hstore.Hstore;
 import io.quorate.sql.type.network.Inet;
 import io.quorate.sql.type.numeric.Numeric;
-import io.quorate.sql.type.value.Multirange;
-import io.quorate.sql.type.value.Range;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.quorate.sql.exec.spill;
+package io.quorate.sql.type.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,9 +9,6 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.numeric.Numeric;
-import io.quorate.sql.type.value.Multirange;
-import io.quorate.sql.type.value.Range;
-import io.quorate.sql.type.value.RangeBound;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.math.BigDecimal;
