@@ -24,7 +24,17 @@
     <module>tso</module>
     <module>region</module>
     <module>txn</module>
-    <module>sql</module>
+    <module>sql/parser</module>
+    <module>sql/types</module>
+    <module>sql/functions</module>
+    <module>sql/api</module>
+    <module>sql/coordination</module>
+    <module>sql/catalog</module>
+    <module>sql/binder</module>
+    <module>sql/executor</module>
+    <module>sql/optimizer</module>
+    <module>sql/ddl</module>
+    <module>sql/engine</module>
     <module>pgwire</module>
     <module>tools</module>
     <module>labs</module>
@@ -102,6 +112,16 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-tso</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-txn</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-parser</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-types</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-functions</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-coordination</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-catalog</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-binder</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-executor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-optimizer</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version></dependency>

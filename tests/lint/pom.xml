@@ -99,7 +99,17 @@
                 <root>${project.basedir}/../../tso/src/main/java</root>
                 <root>${project.basedir}/../../region/src/main/java</root>
                 <root>${project.basedir}/../../txn/src/main/java</root>
-                <root>${project.basedir}/../../sql/src/main/java</root>
+                <root>${project.basedir}/../../sql/parser/src/main/java</root>
+                <root>${project.basedir}/../../sql/types/src/main/java</root>
+                <root>${project.basedir}/../../sql/functions/src/main/java</root>
+                <root>${project.basedir}/../../sql/api/src/main/java</root>
+                <root>${project.basedir}/../../sql/coordination/src/main/java</root>
+                <root>${project.basedir}/../../sql/catalog/src/main/java</root>
+                <root>${project.basedir}/../../sql/binder/src/main/java</root>
+                <root>${project.basedir}/../../sql/executor/src/main/java</root>
+                <root>${project.basedir}/../../sql/optimizer/src/main/java</root>
+                <root>${project.basedir}/../../sql/ddl/src/main/java</root>
+                <root>${project.basedir}/../../sql/engine/src/main/java</root>
                 <root>${project.basedir}/../../pgwire/src/main/java</root>
                 <root>${project.basedir}/../../tools/src/main/java</root>
                 <root>${project.basedir}/../../labs/src/main/java</root>
@@ -127,7 +137,13 @@
                 <root>${project.basedir}/../../tso/src/test/java</root>
                 <root>${project.basedir}/../../region/src/test/java</root>
                 <root>${project.basedir}/../../txn/src/test/java</root>
-                <root>${project.basedir}/../../sql/src/test/java</root>
+                <root>${project.basedir}/../../sql/parser/src/test/java</root>
+                <root>${project.basedir}/../../sql/types/src/test/java</root>
+                <root>${project.basedir}/../../sql/functions/src/test/java</root>
+                <root>${project.basedir}/../../sql/api/src/test/java</root>
+                <root>${project.basedir}/../../sql/catalog/src/test/java</root>
+                <root>${project.basedir}/../../sql/executor/src/test/java</root>
+                <root>${project.basedir}/../../sql/engine/src/test/java</root>
                 <root>${project.basedir}/../../pgwire/src/test/java</root>
                 <root>${project.basedir}/../../tools/src/test/java</root>
                 <root>${project.basedir}/../../labs/src/test/java</root>

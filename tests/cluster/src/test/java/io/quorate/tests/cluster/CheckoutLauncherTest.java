@@ -35,7 +35,14 @@ final class CheckoutLauncherTest {
     void createCheckout(@TempDir Path directory) throws IOException {
         checkout = directory.resolve("my checkout");
         Files.createDirectories(checkout.resolve("server/src/main"));
-        for (String path : List.of("quorate", "pom.xml", "server/pom.xml", "server/src/dist")) {
+        Files.createDirectories(checkout.resolve("sql/parser/src/main"));
+        for (String path :
+                List.of(
+                        "quorate",
+                        "pom.xml",
+                        "sql/parser/pom.xml",
+                        "server/pom.xml",
+                        "server/src/dist")) {
             Subprocess.run(
                     "cp",
                     "-R",
@@ -68,6 +75,8 @@ final class CheckoutLauncherTest {
         Files.delete(source("A"));
         assertThat(run()).endsWith("runs c\n");
         Files.writeString(checkout.resolve("server/pom.xml"), "another dependency");
+        assertThat(run()).startsWith("Building");
+        Files.writeString(checkout.resolve("sql/parser/src/main/D"), "in a nested module");
         assertThat(run()).startsWith("Building");
         Files.writeString(
                 checkout.resolve("server/target/quorate/lib/quorate-server.jar"), "another branch");

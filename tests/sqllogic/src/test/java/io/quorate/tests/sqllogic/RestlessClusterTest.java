@@ -52,7 +52,8 @@ final class RestlessClusterTest {
 
     @TestFactory
     Stream<DynamicTest> scriptsAnswerTheSame() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("../../sql/src/test/resources/sessions"))) {
+        try (Stream<Path> files =
+                Files.list(Path.of("../../sql/engine/src/test/resources/sessions"))) {
             List<Path> chosen =
                     files.filter(file ->
                                     file.getFileName()

@@ -8,11 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The project's own classes and sources.
 final class Code {
-    /// The modules with production code, in their only allowed order of dependency.
+    /// The modules with production code, in their only allowed order of dependency. Maven orders those under `sql`.
     static final List<String> MODULES =
             List.of(
                     "tools",
@@ -27,6 +28,8 @@ final class Code {
                     "labs",
                     "server",
                     "embedded");
+
+    private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
 
     private Code() {}
 
@@ -55,12 +58,31 @@ final class Code {
     }
 
     private static JavaClasses importProduction() {
-        return new ClassFileImporter()
-                .importPaths(
-                        MODULES.stream()
-                                .map(module -> root().resolve(module).resolve("target/classes"))
-                                .filter(Files::isDirectory)
-                                .toList());
+        return new ClassFileImporter().importPaths(classFolders(root()));
+    }
+
+    /// The folders of a checkout's Maven modules, without the benchmarks.
+    static List<String> moduleFolders(Path root) {
+        return MODULE.matcher(read(root.resolve("pom.xml")))
+                .results()
+                .map(module -> module.group(1))
+                .filter(module -> !module.startsWith("bench/"))
+                .toList();
+    }
+
+    /// The folders of a checkout's production classes. Throws if a module is not built.
+    static List<Path> classFolders(Path root) {
+        List<Path> folders =
+                moduleFolders(root).stream()
+                        .filter(module -> !module.startsWith("tests/"))
+                        .map(module -> root.resolve(module).resolve("target/classes"))
+                        .toList();
+        for (Path folder : folders) {
+            if (!Files.isDirectory(folder)) {
+                throw new IllegalStateException(folder + " is not built");
+            }
+        }
+        return folders;
     }
 
     /// Every Java source of the project, tests included, in order of path.

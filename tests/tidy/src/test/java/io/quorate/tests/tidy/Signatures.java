@@ -55,8 +55,8 @@ record Signatures(SortedMap<String, SortedSet<String>> facts) {
     /// Of the classes in a built checkout.
     static Signatures ofCheckout(Path root) throws IOException {
         List<byte[]> classes = new ArrayList<>();
-        for (String module : Code.MODULES) {
-            try (Stream<Path> files = Files.walk(root.resolve(module).resolve("target/classes"))) {
+        for (Path folder : Code.classFolders(root)) {
+            try (Stream<Path> files = Files.walk(folder)) {
                 for (Path file :
                         files.filter(each -> each.toString().endsWith(".class")).toList()) {
                     classes.add(Files.readAllBytes(file));

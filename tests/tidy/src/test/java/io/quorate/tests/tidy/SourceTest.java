@@ -19,7 +19,7 @@ class SourceTest {
     private static final int LINES_MAX = 1000;
     private static final Pattern LEFT_OPEN =
             Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X|HA" + "CK)\\b");
-    private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
+
     private static final Pattern QUOTED_TYPE = Pattern.compile("`([A-Z][A-Za-z]+)`");
 
     @Test
@@ -72,16 +72,13 @@ class SourceTest {
         Path root = Code.root();
         String lint = Code.read(root.resolve("tests/lint/pom.xml"));
         List<String> folders =
-                MODULE.matcher(Code.read(root.resolve("pom.xml")))
-                        .results()
-                        .map(module -> module.group(1))
-                        .filter(module -> !module.startsWith("bench/"))
+                Code.moduleFolders(root).stream()
                         .flatMap(module ->
                                 Stream.of(module + "/src/main/java", module + "/src/test/java"))
                         .filter(folder -> Files.isDirectory(root.resolve(folder)))
                         .toList();
         assertThat(folders)
-                .contains("sql/src/main/java", "tests/sim/src/test/java")
+                .contains("sql/engine/src/main/java", "tests/sim/src/test/java")
                 .allMatch(folder ->
                         lint.contains("<root>${project.basedir}/../../" + folder + "</root>"));
     }

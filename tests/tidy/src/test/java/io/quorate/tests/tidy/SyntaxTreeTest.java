@@ -170,9 +170,15 @@ class SyntaxTreeTest {
 
     private static List<ClassModel> sqlClasses() throws IOException {
         List<ClassModel> classes = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(Code.root().resolve("sql/target/classes"))) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
-                classes.add(ClassFile.of().parse(file));
+        for (Path folder : Code.classFolders(Code.root())) {
+            if (!folder.startsWith(Code.root().resolve("sql"))) {
+                continue;
+            }
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file :
+                        files.filter(each -> each.toString().endsWith(".class")).toList()) {
+                    classes.add(ClassFile.of().parse(file));
+                }
             }
         }
         return classes;

@@ -1,0 +1,41 @@
+package io.quorate.sql.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/// With `-Dquorate.record=a,b`, runs the session scripts `a.txt` and `b.txt` on PostgreSQL and writes its
+/// answer under each statement that has no `----` yet. Existing answers stay.
+@EnabledIfSystemProperty(named = "quorate.record", matches = ".+")
+class ScriptRecordingTest {
+    @Test
+    void recordsMissingAnswers() throws IOException, InterruptedException {
+        Path inModule = Path.of("src/test/resources/sessions");
+        Path folder =
+                Files.isDirectory(inModule) ? inModule : Path.of("sql/engine").resolve(inModule);
+        for (String name : System.getProperty("quorate.record").split(",")) {
+            Path script = folder.resolve(name + ".txt");
+            assertThat(script).exists();
+            try (PostgresServer server = PostgresServer.start().orElseThrow();
+                    PostgresConnection postgres = server.connect()) {
+                List<String> blocks = new ArrayList<>();
+                for (String block : Files.readString(script).strip().split("\n\n+")) {
+                    blocks.add(block.startsWith("#") ? block : answered(block, postgres));
+                }
+                Files.writeString(script, String.join("\n\n", blocks) + "\n");
+            }
+        }
+    }
+
+    private static String answered(String block, PostgresConnection postgres) {
+        String[] parts = block.split("\n----", 2);
+        List<String> answer = postgres.transcribe(parts[0]);
+        return parts.length == 2 ? block : block + "\n----\n" + String.join("\n", answer);
+    }
+}
