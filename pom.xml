@@ -36,6 +36,7 @@
     <module>sql/ddl</module>
     <module>sql/engine</module>
     <module>pgwire</module>
+    <module>node</module>
     <module>tools</module>
     <module>labs</module>
     <module>server</module>
@@ -124,6 +125,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-ddl</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-labs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>

@@ -15,6 +15,9 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
+    <!-- No class here uses it. Programs written against 0.3.0 get the tools, the labs, the simulator, S3 and HikariCP
+         through it; others can exclude it. -->
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId>
       <exclusions>
         <!-- The application chooses its own logging. -->

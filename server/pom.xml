@@ -9,7 +9,7 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-server</artifactId>
-  <description>Node assembly, command line, TCP transport and the tarball.</description>
+  <description>The command line, the console, backups to S3 and the tarball.</description>
 
   <properties><test.forks>2</test.forks></properties>
 
@@ -21,23 +21,13 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-txn</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-labs</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-text</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>

@@ -111,6 +111,7 @@
                 <root>${project.basedir}/../../sql/ddl/src/main/java</root>
                 <root>${project.basedir}/../../sql/engine/src/main/java</root>
                 <root>${project.basedir}/../../pgwire/src/main/java</root>
+                <root>${project.basedir}/../../node/src/main/java</root>
                 <root>${project.basedir}/../../tools/src/main/java</root>
                 <root>${project.basedir}/../../labs/src/main/java</root>
                 <root>${project.basedir}/../../server/src/main/java</root>
@@ -145,6 +146,7 @@
                 <root>${project.basedir}/../../sql/executor/src/test/java</root>
                 <root>${project.basedir}/../../sql/engine/src/test/java</root>
                 <root>${project.basedir}/../../pgwire/src/test/java</root>
+                <root>${project.basedir}/../../node/src/test/java</root>
                 <root>${project.basedir}/../../tools/src/test/java</root>
                 <root>${project.basedir}/../../labs/src/test/java</root>
                 <root>${project.basedir}/../../server/src/test/java</root>

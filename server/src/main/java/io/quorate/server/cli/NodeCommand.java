@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Turns;
+import io.quorate.server.cli.backup.ScheduleOptions;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.net.TcpNetwork;
 import io.quorate.server.node.FaultInjectionMarker;

@@ -1,6 +1,11 @@
 package io.quorate.server.cli;
 
 import io.quorate.common.env.Turns;
+import io.quorate.server.cli.admin.DecommissionCommand;
+import io.quorate.server.cli.admin.DrainCommand;
+import io.quorate.server.cli.admin.StatusCommand;
+import io.quorate.server.cli.backup.BackupCommand;
+import io.quorate.server.cli.backup.RestoreCommand;
 import io.quorate.tools.slt.SltCommand;
 import java.io.PrintWriter;
 import java.security.Security;

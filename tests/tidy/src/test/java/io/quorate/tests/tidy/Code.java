@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /// The project's own classes and sources.
 final class Code {
-    /// The modules with production code, in their only allowed order of dependency. Maven orders those under `sql`.
+    /// The modules with production code, in their only allowed order of dependency. Maven orders those under `sql`,
+    /// and `node`, whose packages are named `server`.
     static final List<String> MODULES =
             List.of(
                     "tools",

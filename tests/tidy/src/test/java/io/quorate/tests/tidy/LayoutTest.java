@@ -87,7 +87,7 @@ class LayoutTest {
             // The tools are clients of the database: only the command line starts them.
             boolean door =
                     toModule.equals("tools")
-                            ? from.getPackageName().equals(OWN + "server.cli")
+                            ? from.getPackageName().startsWith(OWN + "server.cli")
                             : toPackage.equals(OWN + toModule)
                                     || toPackage.equals(OWN + toModule + ".api")
                                     || toPackage.startsWith(OWN + toModule + ".internal")

@@ -50,19 +50,21 @@ class SourceTest {
 
     @Test
     void everyPackageSaysWhatItIs() {
-        Set<Path> silent = new TreeSet<>();
+        Set<String> silent = new TreeSet<>();
+        Set<String> described = new TreeSet<>();
         for (Path file : Code.sources()) {
-            Path folder = file.getParent();
-            if (folder == null || !file.toString().contains("/src/main/")) {
+            String[] moduleAndPackage = String.valueOf(file.getParent()).split("/src/main/");
+            if (moduleAndPackage.length == 1) {
                 continue;
             }
-            Path info = folder.resolve("package-info.java");
-            if (!Files.exists(info)
-                    || !Code.read(info).startsWith("/// ")
-                    || !Code.read(info).contains("@NullMarked")) {
-                silent.add(folder);
+            silent.add(moduleAndPackage[1]);
+            if (file.endsWith("package-info.java")
+                    && Code.read(file).startsWith("/// ")
+                    && Code.read(file).contains("@NullMarked")) {
+                described.add(moduleAndPackage[1]);
             }
         }
+        silent.removeAll(described);
         assertThat(silent).isEmpty();
     }
 

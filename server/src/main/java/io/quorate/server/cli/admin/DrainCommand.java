@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.admin;
 
 import io.quorate.server.status.ClusterStatus;
 import io.quorate.sql.internal.DrainWire;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "drain",
         description = "Moves clients and leaders off a node, so that it can be stopped.",
         mixinStandardHelpOptions = true)
-final class DrainCommand implements Callable<Integer> {
+public final class DrainCommand implements Callable<Integer> {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     @Spec private @Nullable CommandSpec spec;

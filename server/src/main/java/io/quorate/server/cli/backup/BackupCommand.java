@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.backup;
 
 import io.quorate.server.backup.BackupJob;
 import io.quorate.server.backup.BackupLocation;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         name = "backup",
         description = "Backs up a running cluster to a directory on this machine or to S3.",
         mixinStandardHelpOptions = true)
-final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
     @Mixin private BackupOptions options = new BackupOptions();

@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.backup;
 
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.encryption.BackupKeys;

@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.admin;
 
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         name = "decommission",
         description = "Moves all data off a node and removes it from the cluster.",
         mixinStandardHelpOptions = true)
-final class DecommissionCommand implements Callable<Integer> {
+public final class DecommissionCommand implements Callable<Integer> {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int RECONNECTS_MAX = 40;
 

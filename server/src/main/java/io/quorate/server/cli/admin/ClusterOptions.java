@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.admin;
 
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.tools.ConnectionUrl;
@@ -16,7 +16,7 @@ import java.util.Properties;
 import picocli.CommandLine.Option;
 
 /// How the commands that manage a running cluster reach it.
-final class ClusterOptions {
+public final class ClusterOptions {
     @Option(
             names = "--url",
             paramLabel = "URL",
@@ -43,7 +43,7 @@ final class ClusterOptions {
     }
 
     /// For a command that spreads its work over the nodes. Each URL holds the password.
-    List<String> urlOfEachNode() {
+    public List<String> urlOfEachNode() {
         return ConnectionUrl.parse(url).ofEachHost().stream()
                 .map(node ->
                         ConnectionUrl.completed(

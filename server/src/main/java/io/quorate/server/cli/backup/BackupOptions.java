@@ -1,7 +1,8 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.backup;
 
 import io.quorate.server.backup.JdbcGateways;
 import io.quorate.server.backup.JobContext;
+import io.quorate.server.cli.admin.ClusterOptions;
 import java.io.PrintWriter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.backup;
 
 import io.quorate.sql.internal.PartialRestore;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.backup;
 
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.RestoreJob;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         description =
                 "Restores a backup into an empty cluster of any size, or one database or table into a live one.",
         mixinStandardHelpOptions = true)
-final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
     @Mixin private BackupOptions options = new BackupOptions();

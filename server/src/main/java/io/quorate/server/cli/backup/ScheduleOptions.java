@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.backup;
 
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.schedule.BackupSchedule;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Scheduled backups, for the commands that run nodes.
-final class ScheduleOptions {
+public final class ScheduleOptions {
     @Option(
             names = "--backup-to",
             paramLabel = "LOCATION",
@@ -42,7 +42,7 @@ final class ScheduleOptions {
     private @Nullable BackupSchedule schedule;
 
     /// Checks the options and reads the keys and credentials, before anything is changed.
-    void load() throws IOException {
+    public void load() throws IOException {
         String to = target;
         if (to == null) {
             if (every != null || fullEvery != null || retain != null || location.isGiven()) {
@@ -71,7 +71,7 @@ final class ScheduleOptions {
         }
     }
 
-    void start(QuorateNode node) {
+    public void start(QuorateNode node) {
         if (schedule != null) {
             node.scheduleBackups(schedule);
         }

@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.admin;
 
 import io.quorate.server.monitor.Health.Level;
 import io.quorate.server.status.ClusterStatus;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
             "4:with --check: regions are unavailable, or half of the nodes do not answer"
         },
         mixinStandardHelpOptions = true)
-final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
     @Mixin private ClusterOptions cluster = new ClusterOptions();

@@ -1,4 +1,4 @@
-package io.quorate.server.cli;
+package io.quorate.server.cli.backup;
 
 import java.time.Duration;
 import java.util.regex.Matcher;
