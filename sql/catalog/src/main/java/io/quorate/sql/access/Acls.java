@@ -2,7 +2,6 @@ package io.quorate.sql.access;
 
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.RightsDescriptor;
@@ -11,9 +10,7 @@ import io.quorate.sql.catalog.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TextSearchDescriptor;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,25 +26,7 @@ public final class Acls {
     private Acls() {}
 
     public static long owner(Schema schema, long object) {
-        RightsDescriptor rights = schema.rights(object);
-        if (rights != null) {
-            return rights.owner();
-        }
-        if (object == Schema.PUBLIC_OID) {
-            return RoleDirectory.DATABASE_OWNER;
-        }
-        TextSearchDescriptor configuration = schema.searchConfiguration(object);
-        if (configuration != null) {
-            return configuration.owner();
-        }
-        Publication publication = schema.replication().publication(object);
-        if (publication != null) {
-            return publication.owner();
-        }
-        SequenceDescriptor sequence = schema.sequence(object);
-        return sequence != null && sequence.ownerTable() != 0
-                ? owner(schema, sequence.ownerTable())
-                : RoleDirectory.SUPERUSER;
+        return schema.ownerOf(object);
     }
 
     /// The grants in force, those on columns too.

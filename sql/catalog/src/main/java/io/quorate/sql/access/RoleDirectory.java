@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// The roles of a cluster: the stored ones, and the built-in ones under PostgreSQL's oids.
 public final class RoleDirectory {
     /// The first superuser, which owns what no other role does.
-    public static final long SUPERUSER = 10;
+    public static final long SUPERUSER = RoleDescriptor.SUPERUSER;
 
     public static final String SUPERUSER_NAME = "quorate";
 
     /// Its only member is the owner of the current database.
-    public static final long DATABASE_OWNER = 6171;
+    public static final long DATABASE_OWNER = RoleDescriptor.DATABASE_OWNER;
 
     public static final long MONITOR = 3373;
     public static final long READ_ALL_STATS = 3375;

@@ -8,7 +8,8 @@ import io.quorate.sql.type.collation.IcuLocale;
 /// @param isIcu false for the provider `libc`, whose locales here all sort by code point
 /// @param locale empty for the default collation
 public record CollationDescriptor(
-        long oid, String schema, String name, boolean isIcu, String locale) {
+        long oid, String schema, String name, boolean isIcu, String locale)
+        implements CatalogObject.InSchema {
     private static final long USER_OIDS = 16_384;
 
     public Collation collation() {
@@ -21,6 +22,7 @@ public record CollationDescriptor(
         return oid < USER_OIDS;
     }
 
+    @Override
     public CollationDescriptor withName(String newSchema, String newName) {
         return new CollationDescriptor(oid, newSchema, newName, isIcu, locale);
     }

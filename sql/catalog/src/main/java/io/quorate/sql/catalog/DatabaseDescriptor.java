@@ -1,11 +1,11 @@
 package io.quorate.sql.catalog;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A database: a set of schemas that sessions of other databases cannot see. Its owner and its
@@ -25,7 +25,8 @@ public record DatabaseDescriptor(
         List<Extension> extensions,
         boolean hasInitialPublic,
         List<TextSearchDescriptor> searchConfigurations,
-        Replication replication) {
+        Replication replication)
+        implements CatalogObject {
     /// The database that a cluster begins with, named `quorate` unless it was renamed.
     public static final long FIRST_OID = 5;
 
@@ -46,12 +47,15 @@ public record DatabaseDescriptor(
                     initial(6, "postgres", true, false));
 
     /// @param namespace the oid of the schema that holds its functions
-    public record Extension(long oid, String name, long namespace) {}
+    public record Extension(long oid, String name, long namespace) implements CatalogObject {}
 
     public DatabaseDescriptor {
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
         extensions = List.copyOf(extensions);
-        searchConfigurations = List.copyOf(searchConfigurations);
+        searchConfigurations =
+                searchConfigurations.stream()
+                        .sorted(Comparator.comparingLong(TextSearchDescriptor::oid))
+                        .toList();
     }
 
     private static DatabaseDescriptor initial(
@@ -85,28 +89,47 @@ public record DatabaseDescriptor(
         return null;
     }
 
-    /// With a new configuration, or one that replaces that of its oid.
-    public DatabaseDescriptor with(TextSearchDescriptor configuration) {
-        return withSearchConfigurations(
-                Stream.concat(
-                                without(configuration).searchConfigurations.stream(),
-                                Stream.of(configuration))
-                        .sorted(Comparator.comparingLong(TextSearchDescriptor::oid))
-                        .toList());
+    /// Its extensions, text search configurations and publications.
+    public List<CatalogObject> embedded() {
+        List<CatalogObject> all = new ArrayList<>(extensions);
+        all.addAll(searchConfigurations);
+        all.addAll(replication.publications());
+        return all;
     }
 
-    public DatabaseDescriptor without(TextSearchDescriptor configuration) {
-        return withSearchConfigurations(
-                searchConfigurations.stream()
-                        .filter(each -> each.oid() != configuration.oid())
-                        .toList());
+    /// Adds an [embedded][#embedded] object, or replaces the one with its oid.
+    public DatabaseDescriptor with(CatalogObject object) {
+        List<CatalogObject> all = embedded();
+        all.replaceAll(each -> each.oid() == object.oid() ? object : each);
+        if (!all.contains(object)) {
+            all.add(object);
+        }
+        return withEmbedded(all, replication.identities());
     }
 
-    private DatabaseDescriptor withSearchConfigurations(List<TextSearchDescriptor> changed) {
-        return RecordCopy.of(this)
-                .set(DatabaseDescriptor::searchConfigurations)
-                .to(changed)
-                .build();
+    public DatabaseDescriptor without(CatalogObject object) {
+        return withEmbedded(
+                embedded().stream().filter(each -> each.oid() != object.oid()).toList(),
+                replication.identities());
+    }
+
+    private DatabaseDescriptor withEmbedded(
+            List<CatalogObject> all, List<Replication.Identity> identities) {
+        return new DatabaseDescriptor(
+                oid,
+                name,
+                connectionLimit,
+                allowsConnections,
+                isTemplate,
+                settings,
+                only(Extension.class, all),
+                hasInitialPublic,
+                only(TextSearchDescriptor.class, all),
+                new Replication(replication.capture(), only(Publication.class, all), identities));
+    }
+
+    private static <T> List<T> only(Class<T> type, List<CatalogObject> all) {
+        return all.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     public DatabaseDescriptor with(Replication changed) {

@@ -18,7 +18,8 @@ public record Publication(
         List<Action> actions,
         boolean isViaRoot,
         List<Member> tables,
-        List<SchemaMember> schemas) {
+        List<SchemaMember> schemas)
+        implements CatalogObject {
     public static final String NOUN = "publication";
 
     /// Numbered by position in stored forms.

@@ -1,11 +1,9 @@
 package io.quorate.sql.catalog;
 
-import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -101,31 +99,21 @@ public final class Renumbering {
         Record record(Record record) {
             if (record instanceof SchemaObjects objects) {
                 // Its index follows from the copies.
-                return SchemaObjects.NONE
-                        .withNamespaces(map(objects.namespaces()))
-                        .withTypes(map(objects.types()))
-                        .withTables(map(objects.tables()))
-                        .withSequences(map(objects.sequences()))
-                        .withViews(map(objects.views()))
-                        .withRoutines(map(objects.routines()))
-                        .withCollations(map(objects.collations()))
-                        .withComments(map(objects.comments()))
-                        .withRoles(map(objects.roles()))
-                        .withRights(map(objects.rights()));
+                SchemaObjects copies = SchemaObjects.NONE;
+                for (CatalogObject object : objects.all()) {
+                    copies = copies.with((CatalogObject) record((Record) object));
+                }
+                for (RightsDescriptor rights : objects.rights().values()) {
+                    copies = copies.with((RightsDescriptor) record(rights));
+                }
+                for (Map.Entry<CommentTarget, String> comment : objects.comments().entrySet()) {
+                    copies =
+                            copies.withComment(
+                                    (CommentTarget) record(comment.getKey()), comment.getValue());
+                }
+                return copies;
             }
             return RecordCopy.of(record).map(this::value).build();
-        }
-
-        @SuppressWarnings("unchecked") // A copy is of its original's class.
-        <K extends Comparable<K>, V> PersistentTreeMap<K, V> map(PersistentTreeMap<K, V> map) {
-            PersistentTreeMap<K, V> copies = PersistentTreeMap.empty();
-            for (Map.Entry<K, V> entry : map.entrySet()) {
-                copies =
-                        copies.with(
-                                (K) Objects.requireNonNull(value("oid", entry.getKey())),
-                                (V) Objects.requireNonNull(value("", entry.getValue())));
-            }
-            return copies;
         }
 
         @Nullable Object value(String component, @Nullable Object value) {

@@ -26,7 +26,14 @@ public record RoleDescriptor(
         List<Membership> memberships,
         @Nullable ScramVerifier password,
         List<DefaultRights> defaultRights,
-        Map<Long, Map<String, String>> settings) {
+        Map<Long, Map<String, String>> settings)
+        implements CatalogObject {
+    /// The oid of the first superuser.
+    public static final long SUPERUSER = 10;
+
+    /// The oid of `pg_database_owner`.
+    public static final long DATABASE_OWNER = 6171;
+
     /// The order is that of the stored bits.
     public enum Attribute {
         SUPERUSER,

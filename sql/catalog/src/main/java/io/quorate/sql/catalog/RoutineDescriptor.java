@@ -19,7 +19,8 @@ public record RoutineDescriptor(
         long typeOid,
         boolean returnsSet,
         Body body,
-        Attributes attributes) {
+        Attributes attributes)
+        implements CatalogObject.InSchema {
 
     public static final float DEFAULT_COST = 100;
     public static final float DEFAULT_ROWS = 1_000;
@@ -181,6 +182,12 @@ public record RoutineDescriptor(
         return oids;
     }
 
+    @Override
+    public String noun() {
+        return kind.noun();
+    }
+
+    @Override
     public RoutineDescriptor withName(String newSchema, String newName) {
         return new RoutineDescriptor(
                 oid, newSchema, newName, kind, parameters, typeOid, returnsSet, body, attributes);

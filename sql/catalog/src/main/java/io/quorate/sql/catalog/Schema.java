@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -154,13 +155,12 @@ public final class Schema {
     }
 
     private <V> @Nullable V findNamed(
-            Kind kind,
+            Function<String, Entry> keyInSchema,
             Class<V> type,
             @Nullable String schema,
-            String name,
             List<String> searchPath) {
         for (String candidate : candidates(schema, searchPath)) {
-            V found = having(Entry.key(kind, candidate, name), type);
+            V found = having(keyInSchema.apply(candidate), type);
             if (found != null) {
                 return found;
             }
@@ -175,6 +175,74 @@ public final class Schema {
     }
 
     // Objects.
+
+    /// All objects of the database, ordered by kind. Roles and databases belong to the cluster, and are not among them.
+    public List<CatalogObject> all() {
+        return CatalogKind.ALL.stream()
+                .filter(kind -> kind.storage() != CatalogKind.Storage.CLUSTER)
+                .<CatalogObject>flatMap(kind -> all(kind).stream())
+                .toList();
+    }
+
+    public Collection<? extends CatalogObject> all(CatalogKind kind) {
+        return switch (kind) {
+            case DATABASE -> catalog().databases();
+            case SCHEMA -> namespaces();
+            case ROUTINE -> routines();
+            default ->
+                    kind.storage() == CatalogKind.Storage.EMBEDDED
+                            ? embedded().filter(kind.descriptor()::isInstance).toList()
+                            : objects().of(kind).values();
+        };
+    }
+
+    /// The object of the database, or the stored role, with that oid.
+    public @Nullable CatalogObject object(long oid) {
+        if (recorder != null) {
+            note(new SchemaReads.ByOid(oid));
+        }
+        CatalogObject stored = objects.descriptor(oid);
+        if (stored != null) {
+            return stored;
+        }
+        return oid == PUBLIC_OID && hasInitialPublic()
+                ? INITIAL_PUBLIC
+                : embedded().filter(each -> each.oid() == oid).findAny().orElse(null);
+    }
+
+    private Stream<CatalogObject> embedded() {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        return database == null ? Stream.empty() : database.embedded().stream();
+    }
+
+    /// Finds a user's object by name: in `schema` if it is given, otherwise along the search path. For tables and views, use
+    /// [#find].
+    public CatalogObject.@Nullable InSchema findObject(
+            CatalogKind kind, @Nullable String schema, String name, List<String> searchPath) {
+        return findNamed(
+                each -> Entry.key(kind, each, name),
+                CatalogObject.InSchema.class,
+                schema,
+                searchPath);
+    }
+
+    /// The oid of the role that owns an object, also where no owner is stored.
+    public long ownerOf(long oid) {
+        RightsDescriptor rights = rights(oid);
+        if (rights != null) {
+            return rights.owner();
+        }
+        if (oid == PUBLIC_OID) {
+            return RoleDescriptor.DATABASE_OWNER;
+        }
+        return switch (object(oid)) {
+            case TextSearchDescriptor configuration -> configuration.owner();
+            case Publication publication -> publication.owner();
+            case SequenceDescriptor sequence when sequence.ownerTable() != 0 ->
+                    ownerOf(sequence.ownerTable());
+            case null, default -> RoleDescriptor.SUPERUSER;
+        };
+    }
 
     /// Whether a schema is one for temporary objects.
     public static boolean isTemporary(String namespace) {
@@ -272,13 +340,17 @@ public final class Schema {
 
     public @Nullable SequenceDescriptor findSequence(
             @Nullable String schema, String name, List<String> searchPath) {
-        return findNamed(Kind.SEQUENCE, SequenceDescriptor.class, schema, name, searchPath);
+        return (SequenceDescriptor) findObject(CatalogKind.SEQUENCE, schema, name, searchPath);
     }
 
     /// The table that has an index of that name.
     public @Nullable TableDescriptor findTableOfIndex(
             @Nullable String schema, String indexName, List<String> searchPath) {
-        return findNamed(Kind.INDEX, TableDescriptor.class, schema, indexName, searchPath);
+        return findNamed(
+                each -> Entry.key(Kind.INDEX, each, indexName),
+                TableDescriptor.class,
+                schema,
+                searchPath);
     }
 
     /// Whether there is a schema of that name for relations to be in.
@@ -322,7 +394,9 @@ public final class Schema {
             TypeDescriptor found =
                     provided != null && provided.schema().equals(candidate)
                             ? provided
-                            : having(Entry.key(Kind.TYPE, candidate, name), TypeDescriptor.class);
+                            : having(
+                                    Entry.key(CatalogKind.TYPE, candidate, name),
+                                    TypeDescriptor.class);
             if (found != null) {
                 return found;
             }
@@ -471,7 +545,7 @@ public final class Schema {
         List<RoutineDescriptor> found = new ArrayList<>(0);
         for (String candidate : candidates(schema, searchPath)) {
             if (schema != null || !isTemporary(candidate)) {
-                having(Entry.key(Kind.ROUTINE, candidate, name)).stream()
+                having(Entry.key(CatalogKind.ROUTINE, candidate, name)).stream()
                         .map(RoutineDescriptor.class::cast)
                         .filter(this::isWhole)
                         .forEach(found::add);
@@ -493,7 +567,7 @@ public final class Schema {
     /// The user's collation of that name.
     public @Nullable CollationDescriptor findCollation(
             @Nullable String schema, String name, List<String> searchPath) {
-        return findNamed(Kind.COLLATION, CollationDescriptor.class, schema, name, searchPath);
+        return (CollationDescriptor) findObject(CatalogKind.COLLATION, schema, name, searchPath);
     }
 
     /// Views and materialised views, in order of oid.
@@ -597,8 +671,11 @@ public final class Schema {
 
     /// Whether tables, indexes, sequences or views have that name, which they share one space of.
     public boolean isTaken(String schema, String name) {
-        return Stream.of(Kind.RELATION, Kind.SEQUENCE, Kind.INDEX)
-                .anyMatch(kind -> !having(Entry.key(kind, schema, name)).isEmpty());
+        return Stream.of(
+                        Entry.key(Kind.RELATION, schema, name),
+                        Entry.key(CatalogKind.SEQUENCE, schema, name),
+                        Entry.key(Kind.INDEX, schema, name))
+                .anyMatch(key -> !having(key).isEmpty());
     }
 
     /// Whether a table in that schema has a constraint of that name.

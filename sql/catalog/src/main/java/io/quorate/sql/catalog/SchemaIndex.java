@@ -31,10 +31,8 @@ public record SchemaIndex(
         /// Of a table, partition or view.
         RELATION,
         INDEX,
-        SEQUENCE,
-        TYPE,
-        ROUTINE,
-        COLLATION,
+        /// The name of any other object in a schema, with the ordinal of its [CatalogKind] as the oid.
+        OBJECT,
         CONSTRAINT,
         /// The oid of a partition, index or constraint, or of the array type or relation of a type.
         PART,
@@ -51,6 +49,10 @@ public record SchemaIndex(
             implements Comparable<Entry> {
         static Entry key(Kind kind, String schema, String name) {
             return new Entry(kind, 0, schema, name, 0);
+        }
+
+        static Entry key(CatalogKind kind, String schema, String name) {
+            return new Entry(Kind.OBJECT, kind.ordinal(), schema, name, 0);
         }
 
         static Entry key(Kind kind, long oid) {
@@ -150,15 +152,17 @@ public record SchemaIndex(
                 case null -> {}
                 case NamespaceDescriptor namespace -> name(Kind.NAMESPACE, "", namespace.name());
                 case RoleDescriptor role -> name(Kind.ROLE, "", role.name());
-                case TypeDescriptor type -> name(Kind.TYPE, type.schema(), type.name());
-                case SequenceDescriptor sequence ->
-                        name(Kind.SEQUENCE, sequence.schema(), sequence.name());
+
                 case ViewDescriptor view -> name(Kind.RELATION, view.schema(), view.name());
                 case TableDescriptor table -> names(table);
-                case RoutineDescriptor routine ->
-                        name(Kind.ROUTINE, routine.schema(), routine.name());
-                case CollationDescriptor collation ->
-                        name(Kind.COLLATION, collation.schema(), collation.name());
+                case CatalogObject.InSchema object ->
+                        all.add(
+                                new Entry(
+                                        Kind.OBJECT,
+                                        object.catalogKind().ordinal(),
+                                        object.schema(),
+                                        object.name(),
+                                        owner));
                 default -> throw new IllegalArgumentException("no descriptor: " + descriptor);
             }
             parts.forEach(part -> name(Kind.RELATION, part.schema(), part.name()));

@@ -5,54 +5,46 @@ import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What users have made, by oid. Immutable: a change costs as much as its descriptor is large, and shares the rest.
 ///
-/// @param namespaces without `public`, which is always there
-/// @param roles the stored ones
+/// @param byKind by the ordinal of a [CatalogKind]; without databases, embedded objects, the initial `public` and unchanged
+///     built-in roles
 /// @param rights by the oid of the object that they are about
 /// @param index follows from the descriptors
 public record SchemaObjects(
-        PersistentTreeMap<Long, NamespaceDescriptor> namespaces,
-        PersistentTreeMap<Long, TypeDescriptor> types,
-        PersistentTreeMap<Long, TableDescriptor> tables,
-        PersistentTreeMap<Long, SequenceDescriptor> sequences,
-        PersistentTreeMap<Long, ViewDescriptor> views,
-        PersistentTreeMap<Long, RoutineDescriptor> routines,
-        PersistentTreeMap<Long, CollationDescriptor> collations,
+        List<PersistentTreeMap<Long, CatalogObject>> byKind,
         PersistentTreeMap<CommentTarget, String> comments,
-        PersistentTreeMap<Long, RoleDescriptor> roles,
         PersistentTreeMap<Long, RightsDescriptor> rights,
         SchemaIndex index) {
     public static final SchemaObjects NONE =
             new SchemaObjects(
-                    PersistentTreeMap.empty(),
-                    PersistentTreeMap.empty(),
-                    PersistentTreeMap.empty(),
-                    PersistentTreeMap.empty(),
-                    PersistentTreeMap.empty(),
-                    PersistentTreeMap.empty(),
-                    PersistentTreeMap.empty(),
-                    PersistentTreeMap.empty(),
+                    Collections.nCopies(
+                            CatalogKind.ALL.size(), PersistentTreeMap.<Long, CatalogObject>empty()),
                     PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
                     SchemaIndex.EMPTY);
 
-    /// The catalogs that list the objects of a database which can have a comment.
+    /// The system tables that list the objects and parts which can have a comment.
     private static final List<Long> COMMENTED =
-            List.of(
-                    CommentTarget.TYPE,
-                    CommentTarget.RELATION,
-                    CommentTarget.ROUTINE,
-                    CommentTarget.CONSTRAINT,
-                    CommentTarget.TRIGGER,
-                    CommentTarget.COLLATION,
-                    CommentTarget.POLICY,
-                    CommentTarget.NAMESPACE);
+            Stream.concat(
+                            CatalogKind.ALL.stream().map(CatalogKind::classOid),
+                            Stream.of(
+                                    CommentTarget.CONSTRAINT,
+                                    CommentTarget.TRIGGER,
+                                    CommentTarget.POLICY))
+                    .distinct()
+                    .toList();
+
+    public SchemaObjects {
+        byKind = List.copyOf(byKind);
+    }
 
     public static SchemaObjects of(
             Collection<TableDescriptor> tables, Collection<SequenceDescriptor> sequences) {
@@ -66,271 +58,113 @@ public record SchemaObjects(
         return objects;
     }
 
-    public SchemaObjects with(NamespaceDescriptor namespace) {
-        return withNamespaces(namespaces.with(namespace.oid(), namespace));
+    public PersistentTreeMap<Long, CatalogObject> of(CatalogKind kind) {
+        return byKind.get(kind.ordinal());
     }
 
-    public SchemaObjects without(NamespaceDescriptor namespace) {
-        return withNamespaces(namespaces.without(namespace.oid()));
+    /// The objects of all kinds, ordered by kind and oid.
+    public List<CatalogObject> all() {
+        return byKind.stream().flatMap(each -> each.values().stream()).toList();
     }
 
-    public SchemaObjects with(TypeDescriptor type) {
-        return withTypes(types.with(type.oid(), type));
+    public PersistentTreeMap<Long, NamespaceDescriptor> namespaces() {
+        return typed(CatalogKind.SCHEMA);
     }
 
-    public SchemaObjects without(TypeDescriptor type) {
-        return withTypes(types.without(type.oid()));
+    public PersistentTreeMap<Long, TypeDescriptor> types() {
+        return typed(CatalogKind.TYPE);
     }
 
-    public SchemaObjects with(TableDescriptor table) {
-        return withTables(tables.with(table.oid(), table));
+    public PersistentTreeMap<Long, TableDescriptor> tables() {
+        return typed(CatalogKind.TABLE);
     }
 
-    public SchemaObjects without(TableDescriptor table) {
-        return withTables(tables.without(table.oid()));
+    public PersistentTreeMap<Long, SequenceDescriptor> sequences() {
+        return typed(CatalogKind.SEQUENCE);
     }
 
-    public SchemaObjects with(SequenceDescriptor sequence) {
-        return withSequences(sequences.with(sequence.oid(), sequence));
+    public PersistentTreeMap<Long, ViewDescriptor> views() {
+        return typed(CatalogKind.VIEW);
     }
 
-    public SchemaObjects without(SequenceDescriptor sequence) {
-        return withSequences(sequences.without(sequence.oid()));
+    public PersistentTreeMap<Long, RoutineDescriptor> routines() {
+        return typed(CatalogKind.ROUTINE);
     }
 
-    public SchemaObjects with(ViewDescriptor view) {
-        return withViews(views.with(view.oid(), view));
+    public PersistentTreeMap<Long, CollationDescriptor> collations() {
+        return typed(CatalogKind.COLLATION);
     }
 
-    public SchemaObjects without(ViewDescriptor view) {
-        return withViews(views.without(view.oid()));
+    public PersistentTreeMap<Long, RoleDescriptor> roles() {
+        return typed(CatalogKind.ROLE);
     }
 
-    public SchemaObjects with(RoutineDescriptor routine) {
-        return withRoutines(routines.with(routine.oid(), routine));
+    @SuppressWarnings("unchecked") // Each map holds only descriptors of its kind.
+    private <T extends CatalogObject> PersistentTreeMap<Long, T> typed(CatalogKind kind) {
+        return (PersistentTreeMap<Long, T>) of(kind);
     }
 
-    public SchemaObjects without(RoutineDescriptor routine) {
-        return withRoutines(routines.without(routine.oid()));
+    /// Adds an object, or replaces the one with its oid.
+    public SchemaObjects with(CatalogObject object) {
+        return with(object.catalogKind(), object.oid(), object);
     }
 
-    public SchemaObjects with(CollationDescriptor collation) {
-        return withCollations(collations.with(collation.oid(), collation));
+    public SchemaObjects without(CatalogObject object) {
+        return with(object.catalogKind(), object.oid(), null);
     }
 
-    public SchemaObjects without(CollationDescriptor collation) {
-        return withCollations(collations.without(collation.oid()));
+    /// Sets the object of an oid, or removes it if `object` is null.
+    public SchemaObjects with(CatalogKind kind, long oid, @Nullable CatalogObject object) {
+        PersistentTreeMap<Long, CatalogObject> old = of(kind);
+        List<PersistentTreeMap<Long, CatalogObject>> changed = new ArrayList<>(byKind);
+        changed.set(kind.ordinal(), object == null ? old.without(oid) : old.with(oid, object));
+        return new SchemaObjects(
+                changed, comments, rights, index.replace(oid, old.get(oid), object));
     }
 
-    public SchemaObjects with(RoleDescriptor role) {
-        return withRoles(roles.with(role.oid(), role));
-    }
-
-    public SchemaObjects without(RoleDescriptor role) {
-        return withRoles(roles.without(role.oid()));
-    }
-
-    public SchemaObjects withComment(CommentTarget target, String text) {
-        return withComments(comments.with(target, text));
-    }
-
-    public SchemaObjects withoutComment(CommentTarget target) {
-        return withComments(comments.without(target));
+    /// Sets a comment, or removes it if `text` is null.
+    public SchemaObjects withComment(CommentTarget target, @Nullable String text) {
+        return new SchemaObjects(
+                byKind,
+                text == null ? comments.without(target) : comments.with(target, text),
+                rights,
+                index);
     }
 
     public SchemaObjects with(RightsDescriptor changed) {
-        return withRights(rights.with(changed.object(), changed));
+        return new SchemaObjects(byKind, comments, rights.with(changed.object(), changed), index);
     }
 
     public SchemaObjects withoutRights(long object) {
-        return withRights(rights.without(object));
-    }
-
-    public SchemaObjects withNamespaces(PersistentTreeMap<Long, NamespaceDescriptor> changed) {
-        return new SchemaObjects(
-                changed,
-                types,
-                tables,
-                sequences,
-                views,
-                routines,
-                collations,
-                comments,
-                roles,
-                rights,
-                indexAfter(changed.changesSince(namespaces)));
-    }
-
-    public SchemaObjects withTypes(PersistentTreeMap<Long, TypeDescriptor> changed) {
-        return new SchemaObjects(
-                namespaces,
-                changed,
-                tables,
-                sequences,
-                views,
-                routines,
-                collations,
-                comments,
-                roles,
-                rights,
-                indexAfter(changed.changesSince(types)));
-    }
-
-    public SchemaObjects withTables(PersistentTreeMap<Long, TableDescriptor> changed) {
-        return new SchemaObjects(
-                namespaces,
-                types,
-                changed,
-                sequences,
-                views,
-                routines,
-                collations,
-                comments,
-                roles,
-                rights,
-                indexAfter(changed.changesSince(tables)));
-    }
-
-    public SchemaObjects withSequences(PersistentTreeMap<Long, SequenceDescriptor> changed) {
-        return new SchemaObjects(
-                namespaces,
-                types,
-                tables,
-                changed,
-                views,
-                routines,
-                collations,
-                comments,
-                roles,
-                rights,
-                indexAfter(changed.changesSince(sequences)));
-    }
-
-    public SchemaObjects withViews(PersistentTreeMap<Long, ViewDescriptor> changed) {
-        return new SchemaObjects(
-                namespaces,
-                types,
-                tables,
-                sequences,
-                changed,
-                routines,
-                collations,
-                comments,
-                roles,
-                rights,
-                indexAfter(changed.changesSince(views)));
-    }
-
-    public SchemaObjects withRoutines(PersistentTreeMap<Long, RoutineDescriptor> changed) {
-        return new SchemaObjects(
-                namespaces,
-                types,
-                tables,
-                sequences,
-                views,
-                changed,
-                collations,
-                comments,
-                roles,
-                rights,
-                indexAfter(changed.changesSince(routines)));
-    }
-
-    public SchemaObjects withCollations(PersistentTreeMap<Long, CollationDescriptor> changed) {
-        return new SchemaObjects(
-                namespaces,
-                types,
-                tables,
-                sequences,
-                views,
-                routines,
-                changed,
-                comments,
-                roles,
-                rights,
-                indexAfter(changed.changesSince(collations)));
-    }
-
-    public SchemaObjects withComments(PersistentTreeMap<CommentTarget, String> changed) {
-        return new SchemaObjects(
-                namespaces,
-                types,
-                tables,
-                sequences,
-                views,
-                routines,
-                collations,
-                changed,
-                roles,
-                rights,
-                index);
-    }
-
-    public SchemaObjects withRoles(PersistentTreeMap<Long, RoleDescriptor> changed) {
-        return new SchemaObjects(
-                namespaces,
-                types,
-                tables,
-                sequences,
-                views,
-                routines,
-                collations,
-                comments,
-                changed,
-                rights,
-                indexAfter(changed.changesSince(roles)));
-    }
-
-    public SchemaObjects withRights(PersistentTreeMap<Long, RightsDescriptor> changed) {
-        return new SchemaObjects(
-                namespaces,
-                types,
-                tables,
-                sequences,
-                views,
-                routines,
-                collations,
-                comments,
-                roles,
-                changed,
-                index);
-    }
-
-    private <V> SchemaIndex indexAfter(List<Change<Long, V>> changes) {
-        SchemaIndex updated = index;
-        for (Change<Long, V> change : changes) {
-            updated = updated.replace(change.key(), change.before(), change.after());
-        }
-        return updated;
+        return new SchemaObjects(byKind, comments, rights.without(object), index);
     }
 
     /// With those of another set, which have oids of their own.
     public SchemaObjects and(SchemaObjects others) {
+        List<PersistentTreeMap<Long, CatalogObject>> both = new ArrayList<>(byKind.size());
+        CatalogKind.ALL.forEach(kind -> both.add(of(kind).and(others.of(kind))));
         return new SchemaObjects(
-                namespaces.and(others.namespaces),
-                types.and(others.types),
-                tables.and(others.tables),
-                sequences.and(others.sequences),
-                views.and(others.views),
-                routines.and(others.routines),
-                collations.and(others.collations),
+                both,
                 comments.and(others.comments),
-                roles.and(others.roles),
                 rights.and(others.rights),
                 index.and(others.index));
     }
 
-    /// The table, view, sequence, type, routine, collation, namespace or role of that oid.
-    @Nullable Object descriptor(long oid) {
+    /// The objects that were added, replaced or removed since an earlier state, ordered by kind and oid.
+    public List<Change<Long, CatalogObject>> changesSince(SchemaObjects earlier) {
+        List<Change<Long, CatalogObject>> changes = new ArrayList<>();
+        CatalogKind.ALL.forEach(kind -> changes.addAll(of(kind).changesSince(earlier.of(kind))));
+        return changes;
+    }
+
+    /// The object with that oid, of any kind. Most lookups are for tables, so those come first.
+    public @Nullable CatalogObject descriptor(long oid) {
         Long key = oid;
-        Object found = tables.get(key);
-        found = found != null ? found : views.get(key);
-        found = found != null ? found : sequences.get(key);
-        found = found != null ? found : types.get(key);
-        found = found != null ? found : routines.get(key);
-        found = found != null ? found : collations.get(key);
-        found = found != null ? found : namespaces.get(key);
-        return found != null ? found : roles.get(key);
+        CatalogObject found = of(CatalogKind.TABLE).get(key);
+        for (int i = 0; found == null && i < byKind.size(); i++) {
+            found = byKind.get(i).get(key);
+        }
+        return found;
     }
 
     /// The descriptors that have a key of the index, in order of oid.
@@ -342,8 +176,19 @@ public record SchemaObjects(
         return found;
     }
 
-    /// The oids whose rights have lost their object since an earlier state, or were added without one.
-    public List<Long> orphanedRights(SchemaObjects earlier) {
+    /// Removes the comments and rights that have lost their object since an earlier state, or were added without one.
+    public SchemaObjects withoutOrphans(SchemaObjects earlier) {
+        SchemaObjects kept = this;
+        for (CommentTarget orphan : orphanedComments(earlier)) {
+            kept = kept.withComment(orphan, null);
+        }
+        for (long orphan : orphanedRights(earlier)) {
+            kept = kept.withoutRights(orphan);
+        }
+        return kept;
+    }
+
+    private List<Long> orphanedRights(SchemaObjects earlier) {
         if (rights.isEmpty()) {
             return List.of();
         }
@@ -352,8 +197,7 @@ public record SchemaObjects(
         return suspects.stream().filter(oid -> rights.containsKey(oid) && !hasObject(oid)).toList();
     }
 
-    /// The same for comments.
-    public List<CommentTarget> orphanedComments(SchemaObjects earlier) {
+    private List<CommentTarget> orphanedComments(SchemaObjects earlier) {
         if (comments.isEmpty()) {
             return List.of();
         }
@@ -379,16 +223,9 @@ public record SchemaObjects(
 
     /// Of the earlier descriptors that are replaced or gone, and of their parts.
     private Set<Long> replacedOids(SchemaObjects earlier) {
-        List<Change<Long, ?>> changes = new ArrayList<>();
-        changes.addAll(namespaces.changesSince(earlier.namespaces));
-        changes.addAll(types.changesSince(earlier.types));
-        changes.addAll(tables.changesSince(earlier.tables));
-        changes.addAll(sequences.changesSince(earlier.sequences));
-        changes.addAll(views.changesSince(earlier.views));
-        changes.addAll(routines.changesSince(earlier.routines));
-        changes.addAll(collations.changesSince(earlier.collations));
+
         Set<Long> oids = new TreeSet<>();
-        for (Change<Long, ?> change : changes) {
+        for (Change<Long, CatalogObject> change : changesSince(earlier)) {
             if (change.before() != null) {
                 oids.add(change.key());
                 oids.addAll(SchemaIndex.partsOf(change.before()));
@@ -398,42 +235,31 @@ public record SchemaObjects(
     }
 
     private boolean hasObject(long oid) {
-        return types.containsKey(oid)
-                || routines.containsKey(oid)
-                || collations.containsKey(oid)
-                || has(new CommentTarget(CommentTarget.NAMESPACE, oid, 0))
+        return descriptor(oid) != null
+                || oid == Schema.PUBLIC_OID
                 || has(new CommentTarget(CommentTarget.RELATION, oid, 0));
     }
 
     /// Whether a comment's target is among them.
     public boolean has(CommentTarget target) {
         long oid = target.objectOid();
-        if (target.isInDatabaseDescriptor()) {
+        CatalogObject object = descriptor(oid);
+        if (target.isInDatabaseDescriptor()
+                || target.hasInitialComment()
+                || (object != null && object.address().equals(target))) {
             return true;
-        }
-        if (target.classOid() == CommentTarget.ROUTINE) {
-            return routines.containsKey(oid);
-        }
-        if (target.classOid() == CommentTarget.COLLATION) {
-            return collations.containsKey(oid);
-        }
-        if (target.classOid() == CommentTarget.TYPE) {
-            return types.containsKey(oid);
-        }
-        if (target.classOid() == CommentTarget.NAMESPACE) {
-            return oid == Schema.PUBLIC_OID || namespaces.containsKey(oid);
         }
         if (target.classOid() == CommentTarget.TRIGGER
                 || target.classOid() == CommentTarget.POLICY) {
             return ownersOf(oid).stream().anyMatch(Relation.class::isInstance);
         }
-        TableDescriptor table = tables.get(oid);
+
         if (target.subId() > 0) {
             return hasColumn(oid, target.subId());
         }
         boolean isRelation = target.classOid() == CommentTarget.RELATION;
-        if (isRelation && (table != null || sequences.containsKey(oid) || views.containsKey(oid))) {
-            return true;
+        if (!isRelation && target.classOid() != CommentTarget.CONSTRAINT) {
+            return false;
         }
         for (Object owner : ownersOf(oid)) {
             if (owner instanceof TableDescriptor each) {
@@ -453,11 +279,11 @@ public record SchemaObjects(
     }
 
     private boolean hasColumn(long relation, int number) {
-        TableDescriptor table = tables.get(relation);
+        TableDescriptor table = tables().get(relation);
         if (table != null) {
             return table.positionOf(number) >= 0;
         }
-        ViewDescriptor view = views.get(relation);
+        ViewDescriptor view = views().get(relation);
         if (view != null) {
             return number <= view.columns().size();
         }

@@ -24,7 +24,8 @@ public record SequenceDescriptor(
         long ownerTable,
         int ownerColumn,
         long cache,
-        @Nullable Restart restart) {
+        @Nullable Restart restart)
+        implements CatalogObject.InSchema {
     /// What a query sees of a sequence.
     public static final List<SystemView.SystemColumn> COLUMNS =
             List.of(
@@ -122,6 +123,11 @@ public record SequenceDescriptor(
                 .set(SequenceDescriptor::maximum)
                 .to(newMaximum)
                 .build();
+    }
+
+    @Override
+    public SequenceDescriptor withName(String newSchema, String newName) {
+        return withSchema(newSchema).withName(newName);
     }
 
     public SequenceDescriptor withName(String newName) {

@@ -47,7 +47,7 @@ public record TableDescriptor(
         int replicas,
         Inheritance inheritance,
         RowSecurity rowSecurity)
-        implements Relation {
+        implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.
     public static final long ARRAY_OID_OFFSET = 1L << 29;
@@ -293,6 +293,16 @@ public record TableDescriptor(
 
     public TableDescriptor withRowSecurity(RowSecurity security) {
         return change().rowSecurity(security).build();
+    }
+
+    @Override
+    public String noun() {
+        return kind();
+    }
+
+    @Override
+    public TableDescriptor withName(String newSchema, String newName) {
+        return change().schema(newSchema).name(newName).build();
     }
 
     public TableDescriptor withName(String newName) {

@@ -7,7 +7,8 @@ import java.util.List;
 /// @param namespace the oid of its schema
 /// @param mappings in the order of their token types
 public record TextSearchDescriptor(
-        long oid, String name, long namespace, long owner, List<Mapping> mappings) {
+        long oid, String name, long namespace, long owner, List<Mapping> mappings)
+        implements CatalogObject {
     public static final String NOUN = "text search configuration";
 
     /// @param tokenType the parser's id
@@ -22,6 +23,7 @@ public record TextSearchDescriptor(
         mappings = List.copyOf(mappings);
     }
 
+    @Override
     public String schemaIn(Schema schema) {
         return schema.namespaces().stream()
                 .filter(each -> each.oid() == namespace)

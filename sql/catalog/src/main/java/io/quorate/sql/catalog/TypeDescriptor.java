@@ -10,17 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A type that a user made.
-public sealed interface TypeDescriptor {
-    long oid();
+public sealed interface TypeDescriptor extends CatalogObject.InSchema {
 
     /// The type of arrays of it.
     long arrayOid();
 
-    String schema();
-
-    String name();
-
-    /// Under another name, perhaps in another schema.
+    @Override
     TypeDescriptor withName(String newSchema, String newName);
 
     /// What expressions of the type are: for a domain its base type.

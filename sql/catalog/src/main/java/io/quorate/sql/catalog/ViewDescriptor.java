@@ -24,7 +24,7 @@ public record ViewDescriptor(
         boolean isSecurityBarrier,
         boolean isSecurityInvoker,
         List<TriggerDescriptor> triggers)
-        implements Relation {
+        implements Relation, CatalogObject.InSchema {
     /// Which new rows a change through the view may make.
     public enum CheckOption {
         /// Any.
@@ -98,6 +98,7 @@ public record ViewDescriptor(
         return RecordCopy.of(this).set(ViewDescriptor::columns).to(newColumns).build();
     }
 
+    @Override
     public ViewDescriptor withName(String newSchema, String newName) {
         return RecordCopy.of(this)
                 .set(ViewDescriptor::schema)

@@ -36,6 +36,7 @@ class RenumberingTest {
     void everyLongOfADescriptorIsClassified() {
         Set<String> names = new TreeSet<>();
         collect(SchemaObjects.class, names, new HashSet<>());
+        CatalogKind.ALL.forEach(kind -> collect(kind.descriptor(), names, new HashSet<>()));
         assertThat(names).contains("oid", "referencedTable", "counter", "index");
         names.removeAll(Renumbering.IDS);
         assertThat(names)

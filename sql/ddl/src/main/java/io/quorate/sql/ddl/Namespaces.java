@@ -136,10 +136,7 @@ public final class Namespaces {
         if (oid == Schema.PUBLIC_OID) {
             // These never count as orphans, since this schema need not be stored.
             changes.comment(new CommentTarget(CommentTarget.NAMESPACE, oid, 0), null);
-            changes.changeIn(
-                    changes.known().databaseOid(),
-                    out -> out.removeRights(oid),
-                    objects -> objects.withoutRights(oid));
+            changes.changeIn(changes.known().databaseOid(), objects -> objects.withoutRights(oid));
         }
         forgetInitialPublic(namespace, changes);
         changes.remove(namespace);

@@ -4,8 +4,12 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CatalogKind;
+import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
@@ -48,7 +52,7 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
                                         ? PersistentTreeMap.empty()
                                         : catalog.databasesByOid(),
                                 next.databasesByOid(),
-                                database -> encoded(DatabaseCodec.write(database)));
+                                CatalogSize::ofObject);
         long statistics = statisticsBytes;
         for (Change<Long, SchemaObjects> scope :
                 next.scopes()
@@ -84,20 +88,10 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
     }
 
     private static long growth(SchemaObjects before, SchemaObjects after) {
-        return growth(before.namespaces(), after.namespaces(), _ -> OBJECT_BYTES)
-                + growth(before.sequences(), after.sequences(), _ -> OBJECT_BYTES)
-                + growth(before.types(), after.types(), type -> encoded(TypeCodec.write(type)))
-                + growth(before.tables(), after.tables(), CatalogSize::of)
-                + growth(before.views(), after.views(), CatalogSize::of)
-                + growth(
-                        before.routines(),
-                        after.routines(),
-                        routine -> encoded(RoutineCodec.write(routine)))
-                + growth(
-                        before.collations(),
-                        after.collations(),
-                        collation -> encoded(CollationCodec.write(collation)))
-                + growth(before.roles(), after.roles(), role -> encoded(RoleCodec.write(role)))
+        return CatalogKind.ALL.stream()
+                        .mapToLong(kind ->
+                                growth(before.of(kind), after.of(kind), CatalogSize::ofObject))
+                        .sum()
                 + growth(before.rights(), after.rights(), CatalogSize::of)
                 + growth(
                         before.comments(),
@@ -113,6 +107,15 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
             bytes -= change.before() == null ? 0 : size.applyAsLong(change.before());
         }
         return bytes;
+    }
+
+    private static long ofObject(CatalogObject object) {
+        return switch (object) {
+            case NamespaceDescriptor _, SequenceDescriptor _ -> OBJECT_BYTES;
+            case TableDescriptor table -> of(table);
+            case ViewDescriptor view -> of(view);
+            default -> encoded(ObjectFormat.encode(object));
+        };
     }
 
     /// Without the numbers that TRUNCATE and REINDEX change, so that these work in a full catalog.

@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog.codec;
 
+import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
@@ -12,22 +13,20 @@ public final class DescriptorSizes {
 
     private DescriptorSizes() {}
 
-    /// Of the relations and comments in `after` that it does not share with `before`.
+    /// Of the objects and comments in `after` that it does not share with `before`.
     public static long added(SchemaObjects before, SchemaObjects after) {
-        return added(
-                        before.tables(),
-                        after.tables(),
-                        table -> DescriptorCodec.write(table).length())
-                + added(before.views(), after.views(), view -> DescriptorCodec.write(view).length())
-                + added(
-                        before.sequences(),
-                        after.sequences(),
-                        sequence -> DescriptorCodec.write(sequence).length())
-                + added(
-                        before.routines(),
-                        after.routines(),
-                        routine -> RoutineCodec.write(routine).length())
-                + added(before.comments(), after.comments(), String::length);
+        long bytes = added(before.comments(), after.comments(), String::length);
+        for (CatalogKind kind : CatalogKind.ALL) {
+            // The temporary schema outlasts its objects, and is not charged.
+            if (kind != CatalogKind.SCHEMA) {
+                bytes +=
+                        added(
+                                before.of(kind),
+                                after.of(kind),
+                                object -> ObjectFormat.encode(object).length());
+            }
+        }
+        return bytes;
     }
 
     private static <K extends Comparable<K>, V> long added(

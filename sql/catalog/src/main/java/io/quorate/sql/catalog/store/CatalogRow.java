@@ -4,38 +4,45 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.codec.ObjectFormat;
+import java.util.stream.Stream;
 
 /// The kinds of rows that the catalog has many of, by how their keys begin.
-enum CatalogRow {
-    DATABASES("ma"),
+record CatalogRow(ByteSlice prefix) {
     /// The oid of a scope, then the key of another kind. Roles and the objects of the first database
     /// are stored without it.
-    SCOPED("mb"),
+    static final CatalogRow SCOPED = of("mb");
+
+    static final CatalogRow COMMENTS = of("mc");
+
     /// Which keys a version changed; under the version instead of an oid.
-    CHANGES("md"),
-    COMMENTS("mc"),
-    RIGHTS("mg"),
-    NAMESPACES("mn"),
-    COLLATIONS("mo"),
-    ROLES("mr"),
-    SEQUENCES("ms"),
-    TABLES("mt"),
-    ROUTINES("mu"),
-    VIEWS("mw"),
+    static final CatalogRow CHANGES = of("md");
+
+    static final CatalogRow RIGHTS = of("mg");
+
     /// A setting of the cluster; under its name instead of an oid.
-    SETTINGS("mx"),
-    TYPES("my");
+    static final CatalogRow SETTINGS = of("mx");
 
-    private final ByteSlice prefix;
+    static final CatalogRow DATABASES = of(CatalogKind.DATABASE);
+    static final CatalogRow ROLES = of(CatalogKind.ROLE);
+    static final CatalogRow TABLES = of(CatalogKind.TABLE);
 
-    CatalogRow(String prefix) {
-        this.prefix = ByteSlice.utf8(prefix);
+    static CatalogRow of(CatalogKind kind) {
+        return of(ObjectFormat.of(kind).prefix());
     }
 
-    ByteSlice prefix() {
-        return prefix;
+    static CatalogRow of(String prefix) {
+        return new CatalogRow(ByteSlice.utf8(prefix));
+    }
+
+    /// The key prefixes of all objects, comments and rights.
+    static Stream<ByteSlice> prefixes() {
+        return Stream.concat(
+                Stream.of(COMMENTS.prefix, RIGHTS.prefix),
+                ObjectFormat.ALL.stream().map(format -> ByteSlice.utf8(format.prefix())));
     }
 
     boolean has(ByteSlice key) {

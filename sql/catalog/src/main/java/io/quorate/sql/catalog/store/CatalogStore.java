@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,9 +20,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Descriptors in the key space, under `m`: the schema's version, then one key per database, namespace, type, table,
-/// sequence, view, routine, collation, comment and role, and per object with rights of its own. Every change of the
-/// schema writes the version too, and which keys it changed.
+/// Descriptors in the key space, under `m`: the schema's version, then one key per object, comment and
+/// set of rights. Every change of the schema writes the version too, and which keys it changed.
 public final class CatalogStore {
     static final ByteSlice VERSION_KEY = ByteSlice.utf8("mv");
 
@@ -30,20 +30,32 @@ public final class CatalogStore {
 
     /// What is read as the schema: everything but the changes, index builds (`mj`), and the counters of sequences
     /// (`mq`), which are locked all the time.
-    private static final List<KeyRange> DESCRIPTORS =
-            List.of(
-                    new KeyRange(CatalogRow.DATABASES.prefix(), CatalogRow.CHANGES.prefix()),
-                    KeyRange.prefix(CatalogRow.RIGHTS.prefix()),
-                    new KeyRange(
-                            CatalogRow.NAMESPACES.prefix(),
-                            KeyRange.prefix(CatalogRow.COLLATIONS.prefix()).end()),
-                    KeyRange.prefix(CatalogRow.ROLES.prefix()),
-                    new KeyRange(CatalogRow.SEQUENCES.prefix(), ByteSlice.utf8("n")));
+    private static final List<KeyRange> DESCRIPTORS = descriptorRanges();
 
     private final Schema.SystemViews systemViews;
 
     public CatalogStore(Schema.SystemViews systemViews) {
         this.systemViews = systemViews;
+    }
+
+    /// Joins neighbouring prefixes, since each range costs a scan.
+    private static List<KeyRange> descriptorRanges() {
+        Set<ByteSlice> prefixes =
+                new TreeSet<>(
+                        List.of(
+                                CatalogRow.SCOPED.prefix(),
+                                CatalogRow.SETTINGS.prefix(),
+                                VERSION_KEY));
+        CatalogRow.prefixes().forEach(prefix -> prefixes.add(prefix.slice(0, 2)));
+        List<KeyRange> ranges = new ArrayList<>();
+        for (ByteSlice prefix : prefixes) {
+            boolean adjoins = !ranges.isEmpty() && prefix.equals(ranges.getLast().end());
+            ranges.add(
+                    new KeyRange(
+                            adjoins ? ranges.removeLast().start() : prefix,
+                            KeyRange.prefix(prefix).end()));
+        }
+        return List.copyOf(ranges);
     }
 
     /// A catalog with uncommitted rows on top, under the same version.

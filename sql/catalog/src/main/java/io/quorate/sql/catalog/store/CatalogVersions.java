@@ -4,6 +4,7 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.BuiltInTrigger;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.DeclaredDomains;
@@ -43,21 +44,9 @@ public final class CatalogVersions {
                 clusterVersion, required -> new CatalogVersions(required).add(catalog));
     }
 
-    public static void check(TableDescriptor table, int clusterVersion) {
-        RequiredVersion.check(clusterVersion, required -> new CatalogVersions(required).add(table));
-    }
-
-    public static void check(ViewDescriptor view, int clusterVersion) {
-        RequiredVersion.check(clusterVersion, required -> new CatalogVersions(required).add(view));
-    }
-
-    public static void check(TypeDescriptor type, int clusterVersion) {
-        RequiredVersion.check(clusterVersion, required -> new CatalogVersions(required).add(type));
-    }
-
-    public static void check(RoutineDescriptor routine, int clusterVersion) {
+    public static void check(CatalogObject object, int clusterVersion) {
         RequiredVersion.check(
-                clusterVersion, required -> new CatalogVersions(required).add(routine));
+                clusterVersion, required -> new CatalogVersions(required).addObject(object));
     }
 
     public static void check(AvailableExtension extension, int clusterVersion) {
@@ -68,10 +57,7 @@ public final class CatalogVersions {
     private void add(Catalog catalog) {
         required.addIf(!catalog.settings().isEmpty(), ClusterFeature.CLUSTER_SETTINGS);
         for (DatabaseDescriptor database : catalog.databases()) {
-            database.extensions().forEach(each -> add(AvailableExtension.of(each)));
-            required.addIf(
-                    !database.searchConfigurations().isEmpty(),
-                    ClusterFeature.TEXT_SEARCH_CONFIGURATIONS);
+            database.embedded().forEach(this::addObject);
             required.addIf(
                     !database.replication().equals(Replication.NONE),
                     ClusterFeature.LOGICAL_REPLICATION);
@@ -79,10 +65,22 @@ public final class CatalogVersions {
         for (SchemaObjects objects : catalog.scopes().values()) {
             required.addIf(DeclaredDomains.areNestedIn(objects), ClusterFeature.NESTED_DOMAINS);
             required.addIf(Collations.occurIn(objects), ClusterFeature.COLLATIONS);
-            objects.routines().values().forEach(this::add);
-            objects.tables().values().forEach(this::add);
-            objects.views().values().forEach(this::add);
-            objects.types().values().forEach(this::add);
+            objects.all().forEach(this::addObject);
+        }
+    }
+
+    private void addObject(CatalogObject object) {
+        ClusterFeature feature = object.catalogKind().feature();
+        if (feature != null) {
+            required.add(feature.since(), feature.description());
+        }
+        switch (object) {
+            case TableDescriptor table -> add(table);
+            case ViewDescriptor view -> add(view);
+            case TypeDescriptor type -> add(type);
+            case RoutineDescriptor routine -> add(routine);
+            case DatabaseDescriptor.Extension extension -> add(AvailableExtension.of(extension));
+            default -> {}
         }
     }
 
@@ -127,7 +125,7 @@ public final class CatalogVersions {
     }
 
     private void add(RoutineDescriptor routine) {
-        required.add(ClusterFeature.ROUTINES.since(), ClusterFeature.ROUTINES.description());
+
         required.addIf(routine.hasBoundBody(), ClusterFeature.BOUND_BODIES);
         addType(routine.typeOid());
         routine.parameters().forEach(parameter -> addType(parameter.typeOid()));

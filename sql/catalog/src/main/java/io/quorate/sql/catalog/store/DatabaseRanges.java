@@ -3,7 +3,6 @@ package io.quorate.sql.catalog.store;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Where the descriptors of one database are stored.
 public final class DatabaseRanges {
@@ -13,12 +12,9 @@ public final class DatabaseRanges {
         if (database != DatabaseDescriptor.FIRST_OID) {
             return List.of(KeyRange.prefix(CatalogRow.SCOPED.key(database)));
         }
-        return Stream.of(CatalogRow.values())
-                .filter(kind ->
-                        kind != CatalogRow.CHANGES
-                                && kind != CatalogRow.SCOPED
-                                && CatalogRow.scopeOf(kind.prefix()) == database)
-                .map(kind -> KeyRange.prefix(kind.prefix()))
+        return CatalogRow.prefixes()
+                .filter(prefix -> CatalogRow.scopeOf(prefix) == database)
+                .map(KeyRange::prefix)
                 .toList();
     }
 }

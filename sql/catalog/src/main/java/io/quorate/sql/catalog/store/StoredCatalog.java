@@ -1,9 +1,16 @@
 package io.quorate.sql.catalog.store;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.codec.DatabaseCodec;
+import io.quorate.sql.catalog.codec.DescriptorCodec;
+import io.quorate.sql.catalog.codec.ObjectFormat;
+import io.quorate.sql.catalog.codec.RoleCodec;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +20,9 @@ final class StoredCatalog {
     private Catalog known;
     private final Catalog similar;
 
-    private final Map<Long, StoredObjects> changed = new TreeMap<>();
+    private final Map<Long, SchemaObjects> changed = new TreeMap<>();
 
-    /// @param similar as in [StoredObjects]
+    /// @param similar whose objects are used in place of equal ones that are read
     StoredCatalog(Catalog known, Catalog similar) {
         this.similar = similar;
         this.known = known;
@@ -31,11 +38,8 @@ final class StoredCatalog {
             return;
         }
         if (!CatalogRow.DATABASES.has(key)) {
-            changed.computeIfAbsent(
-                            CatalogRow.scopeOf(key),
-                            scope ->
-                                    new StoredObjects(known.objects(scope), similar.objects(scope)))
-                    .take(CatalogRow.withoutScope(key), value);
+            long scope = CatalogRow.scopeOf(key);
+            changed.put(scope, withRow(scope, CatalogRow.withoutScope(key), value));
             return;
         }
         DatabaseDescriptor database = value == null ? null : DatabaseCodec.read(value);
@@ -45,11 +49,42 @@ final class StoredCatalog {
                         : known.with(database);
     }
 
+    private SchemaObjects withRow(long scope, ByteSlice key, @Nullable ByteSlice value) {
+        SchemaObjects objects = changed.getOrDefault(scope, known.objects(scope));
+        SchemaObjects others = similar.objects(scope);
+        if (CatalogRow.COMMENTS.has(key)) {
+            CommentTarget target = CatalogRow.commentTarget(key);
+            String text = value == null ? null : DescriptorCodec.readComment(value).text();
+            return objects.withComment(
+                    target, text == null ? null : shared(text, others.comments().get(target)));
+        }
+        if (CatalogRow.RIGHTS.has(key)) {
+            long oid = CatalogRow.RIGHTS.oid(key);
+            return value == null
+                    ? objects.withoutRights(oid)
+                    : objects.with(shared(RoleCodec.readRights(value), others.rights().get(oid)));
+        }
+        for (ObjectFormat<?> format : ObjectFormat.ALL) {
+            CatalogRow row = CatalogRow.of(format.prefix());
+            if (row.has(key)) {
+                CatalogObject read = value == null ? null : format.reader().apply(value);
+                return read == null
+                        ? objects.with(format.kind(), row.oid(key), null)
+                        : objects.with(shared(read, others.descriptor(read.oid())));
+            }
+        }
+        throw new CorruptBytes("the catalog has a key of an unknown kind: " + key);
+    }
+
+    private static <T> T shared(T read, @Nullable T existing) {
+        return existing != null && existing.equals(read) ? existing : read;
+    }
+
     Catalog catalog(long version) {
         Catalog catalog = known.withVersion(version);
-        for (Map.Entry<Long, StoredObjects> scope : changed.entrySet()) {
+        for (Map.Entry<Long, SchemaObjects> scope : changed.entrySet()) {
             if (scope.getKey() == Catalog.SHARED || catalog.database(scope.getKey()) != null) {
-                catalog = catalog.with(scope.getKey(), scope.getValue().objects());
+                catalog = catalog.with(scope.getKey(), scope.getValue());
             }
         }
         return catalog;

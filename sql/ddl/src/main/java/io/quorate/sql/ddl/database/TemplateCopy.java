@@ -48,7 +48,7 @@ final class TemplateCopy {
         SchemaTransaction changes = session.changes();
         SchemaObjects copies =
                 numbers.apply(objects, new BoundIds(template, numbers::id)::replaceIn);
-        changes.changeIn(database.oid(), out -> out.putAll(copies), _ -> copies);
+        changes.changeIn(database.oid(), _ -> copies);
         Transaction transaction = changes.transaction();
         for (SequenceDescriptor sequence : objects.sequences().values()) {
             sequences.copyPosition(

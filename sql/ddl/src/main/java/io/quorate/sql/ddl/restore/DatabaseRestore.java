@@ -70,7 +70,7 @@ public final class DatabaseRestore {
         DatabaseDescriptor database = descriptor(name, numbers);
         changes.put(database);
         SchemaObjects placed = copies;
-        changes.changeIn(database.oid(), out -> out.putAll(placed), _ -> placed);
+        changes.changeIn(database.oid(), _ -> placed);
         for (SequenceDescriptor sequence : objects.sequences().values()) {
             CounterStore.start(
                     changes.transaction(),
@@ -108,10 +108,7 @@ public final class DatabaseRestore {
                                             ? null
                                             : roles.grants(rights.grants())));
         }
-        for (CommentTarget orphan : objects.orphanedComments(old)) {
-            objects = objects.withoutComment(orphan);
-        }
-        return objects;
+        return objects.withoutOrphans(old);
     }
 
     /// The copy of an index that its parent was still building becomes the partition's own.
@@ -142,7 +139,7 @@ public final class DatabaseRestore {
         }
         for (Publication publication : database.replication().publications()) {
             long owner = roles.requireOwner(publication.owner());
-            database = database.with(database.replication().with(publication.withOwner(owner)));
+            database = database.with(publication.withOwner(owner));
         }
         return database;
     }

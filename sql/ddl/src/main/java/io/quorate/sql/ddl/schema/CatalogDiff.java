@@ -1,8 +1,9 @@
 package io.quorate.sql.ddl.schema;
 
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CatalogKind;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CheckDescriptor;
-import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -158,15 +159,10 @@ final class CatalogDiff {
                 old.namespaces().get(Schema.PUBLIC_OID), now.namespaces().get(Schema.PUBLIC_OID))) {
             footprint.exclusive().add(schemaName(Schema.PUBLIC));
         }
-        compare("schema", old.namespaces(), now.namespaces(), this::namespace);
-        compare("type", old.types(), now.types(), this::type);
-        compare(TABLE, old.tables(), now.tables(), this::table);
-        compare("sequence", old.sequences(), now.sequences(), this::sequence);
-        compare("view", old.views(), now.views(), this::view);
-        compare("routine", old.routines(), now.routines(), this::routine);
-        compare("collation", old.collations(), now.collations(), this::collation);
+        CatalogKind.ALL.forEach(
+                kind -> compare(kind.noun(), old.of(kind), now.of(kind), this::object));
         compare("comment", old.comments(), now.comments(), (target, _) -> comment(target));
-        compare(ROLE, old.roles(), now.roles(), this::role);
+
         compare("privileges", old.rights(), now.rights(), this::rights);
     }
 
@@ -219,6 +215,19 @@ final class CatalogDiff {
         Set<T> rest = new HashSet<>(all);
         rest.removeAll(others);
         return rest;
+    }
+
+    private Traits object(long oid, CatalogObject object) {
+        return switch (object) {
+            case RoleDescriptor role -> role(oid, role);
+            case NamespaceDescriptor namespace -> namespace(oid, namespace);
+            case TypeDescriptor type -> type(oid, type);
+            case TableDescriptor table -> table(oid, table);
+            case SequenceDescriptor sequence -> sequence(oid, sequence);
+            case ViewDescriptor view -> view(oid, view);
+            case RoutineDescriptor routine -> routine(oid, routine);
+            default -> other(oid, (CatalogObject.InSchema) object);
+        };
     }
 
     private Traits database(long oid, DatabaseDescriptor database) {
@@ -307,16 +316,17 @@ final class CatalogDiff {
         return traits;
     }
 
-    private Traits collation(long oid, CollationDescriptor collation) {
+    /// The traits of an object whose kind has a space of names of its own.
+    private Traits other(long oid, CatalogObject.InSchema object) {
         Traits traits = new Traits("");
         traits.oids().add(oid);
         traits.names()
                 .add(
                         Footprint.row(
-                                "collation name",
+                                object.noun() + " name",
                                 scope,
-                                collation.schema() + "." + collation.name()));
-        traits.needs().add(schemaName(collation.schema()));
+                                object.schema() + "." + object.name()));
+        traits.needs().add(schemaName(object.schema()));
         return traits;
     }
 

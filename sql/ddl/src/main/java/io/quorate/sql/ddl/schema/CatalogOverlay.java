@@ -1,7 +1,6 @@
 package io.quorate.sql.ddl.schema;
 
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
@@ -73,7 +72,6 @@ public final class CatalogOverlay {
     public void put(TableDescriptor table) {
         change(
                 working.databaseOfTable(table.oid(), Catalog.SHARED),
-                out -> out.put(table),
                 objects -> objects.with(table));
     }
 
@@ -83,44 +81,26 @@ public final class CatalogOverlay {
     }
 
     public void put(RoleDescriptor role) {
-        change(Catalog.SHARED, out -> out.put(role), objects -> objects.with(role));
+        change(Catalog.SHARED, objects -> objects.with(role));
     }
 
     /// Changes the objects of one scope, and removes the comments and rights that lose their object.
-    void change(long scope, Consumer<CatalogWriter> write, UnaryOperator<SchemaObjects> change) {
-        SchemaObjects objects = change.apply(working.objects(scope));
+    void change(long scope, UnaryOperator<SchemaObjects> change) {
+        SchemaObjects before = working.objects(scope);
+        SchemaObjects objects = change.apply(before);
         // A row without a footprint could overwrite a concurrent change.
-        if (objects.equals(working.objects(scope))) {
+        if (objects.equals(before)) {
             return;
         }
-        CatalogWriter out = edits.writer(scope);
-        write.accept(out);
-        working =
-                working.with(
-                        scope,
-                        scope == Catalog.SHARED
-                                ? objects
-                                : withoutOrphans(objects, working.objects(scope), out));
+        SchemaObjects after = scope == Catalog.SHARED ? objects : objects.withoutOrphans(before);
+        edits.writer(scope).putChanges(before, after);
+        working = working.with(scope, after);
     }
 
     /// Changes the list of databases, or the settings of the cluster.
     void changeDatabases(Consumer<CatalogWriter> write, Catalog changed) {
         write.accept(edits.writer(Catalog.SHARED));
         working = changed;
-    }
-
-    private static SchemaObjects withoutOrphans(
-            SchemaObjects objects, SchemaObjects before, CatalogWriter out) {
-        SchemaObjects kept = objects;
-        for (CommentTarget orphan : objects.orphanedComments(before)) {
-            out.removeComment(orphan);
-            kept = kept.withoutComment(orphan);
-        }
-        for (long orphan : objects.orphanedRights(before)) {
-            out.removeRights(orphan);
-            kept = kept.withoutRights(orphan);
-        }
-        return kept;
     }
 
     int mark() {

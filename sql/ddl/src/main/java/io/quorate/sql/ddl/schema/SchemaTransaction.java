@@ -7,33 +7,25 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.CatalogKind;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Inheritance;
-import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RightsDescriptor;
-import io.quorate.sql.catalog.RoleDescriptor;
-import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.TextSearchDescriptor;
-import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.store.CatalogVersions;
-import io.quorate.sql.catalog.store.CatalogWriter;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.load.PageWriter;
@@ -58,7 +50,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -661,124 +652,46 @@ public final class SchemaTransaction {
         return new PageWriter(manager.env(), manager.loader(), transaction, workspace);
     }
 
-    public void put(TableDescriptor table) {
-        storageChanges.noteReplaced(overlay.working().table(table.oid()), table);
-        CatalogVersions.check(table, manager.env().clusterVersion());
-        TableDescriptor stored = table.withBlockedIn(0);
-        if (temporary.has(table)) {
-            temporary.change(objects -> objects.with(stored));
+    /// Adds an object, or replaces the one with its oid. Throws 0A000 if some node could not read it.
+    public void put(CatalogObject object) {
+        CatalogVersions.check(object, manager.env().clusterVersion());
+        if (object.catalogKind().storage() == CatalogKind.Storage.EMBEDDED) {
+            putDatabase(known().database().with(object));
+        } else if (object instanceof DatabaseDescriptor database) {
+            putDatabase(database);
+        } else if (object instanceof TableDescriptor table) {
+            storageChanges.noteReplaced(overlay.working().table(table.oid()), table);
+            changeScopeOf(table, objects -> objects.with(table.withBlockedIn(0)));
         } else {
-            changeIn(
-                    catalog().databaseOfTable(table.oid(), temporary.database()),
-                    out -> out.put(stored),
-                    objects -> objects.with(stored));
+            if (object instanceof SequenceDescriptor sequence
+                    && known().object(sequence.oid()) instanceof SequenceDescriptor before
+                    && before.counter() != sequence.counter()) {
+                oldCounters.put(before.counter(), before.oid());
+            }
+            changeScopeOf(object, objects -> objects.with(object));
         }
     }
 
-    public void remove(TableDescriptor table) {
-        change(table.schema(), out -> out.remove(table), objects -> objects.without(table));
-    }
-
-    public void remove(Relation relation) {
-        switch (relation) {
-            case TableDescriptor table -> remove(table);
-            case ViewDescriptor view -> remove(view);
-            case TablePart _ -> throw Check.unreachable("a partition goes with its table");
-            case SystemView _ -> throw Check.unreachable("the system's views stay");
+    /// Removes an object with its comments and privileges. Its dependents are left to the caller.
+    public void remove(CatalogObject object) {
+        if (object.catalogKind().storage() == CatalogKind.Storage.EMBEDDED) {
+            comment(object.address(), null);
+            putDatabase(known().database().without(object));
+        } else if (object instanceof DatabaseDescriptor database) {
+            removeDatabase(database);
+        } else {
+            if (object instanceof SequenceDescriptor sequence) {
+                oldCounters.put(sequence.counter(), sequence.oid());
+            }
+            changeScopeOf(object, objects -> objects.without(object));
         }
-    }
-
-    public void put(NamespaceDescriptor namespace) {
-        change(namespace.name(), out -> out.put(namespace), objects -> objects.with(namespace));
-    }
-
-    public void remove(NamespaceDescriptor namespace) {
-        change(
-                namespace.name(),
-                out -> out.remove(namespace),
-                objects -> objects.without(namespace));
-    }
-
-    public void put(TypeDescriptor type) {
-        CatalogVersions.check(type, manager.env().clusterVersion());
-        change(type.schema(), out -> out.put(type), objects -> objects.with(type));
-    }
-
-    public void remove(TypeDescriptor type) {
-        change(type.schema(), out -> out.remove(type), objects -> objects.without(type));
-    }
-
-    public void put(SequenceDescriptor sequence) {
-        SequenceDescriptor before = known().sequence(sequence.oid());
-        if (before != null && before.counter() != sequence.counter()) {
-            oldCounters.put(before.counter(), before.oid());
-        }
-        change(sequence.schema(), out -> out.put(sequence), objects -> objects.with(sequence));
-    }
-
-    public void remove(SequenceDescriptor sequence) {
-        oldCounters.put(sequence.counter(), sequence.oid());
-        change(
-                sequence.schema(),
-                out -> out.remove(sequence),
-                objects -> objects.without(sequence));
-    }
-
-    public void put(ViewDescriptor view) {
-        CatalogVersions.check(view, manager.env().clusterVersion());
-        change(view.schema(), out -> out.put(view), objects -> objects.with(view));
-    }
-
-    public void remove(ViewDescriptor view) {
-        change(view.schema(), out -> out.remove(view), objects -> objects.without(view));
-    }
-
-    public void put(RoutineDescriptor routine) {
-        CatalogVersions.check(routine, manager.env().clusterVersion());
-        change(routine.schema(), out -> out.put(routine), objects -> objects.with(routine));
-    }
-
-    public void remove(RoutineDescriptor routine) {
-        change(routine.schema(), out -> out.remove(routine), objects -> objects.without(routine));
-    }
-
-    public void put(CollationDescriptor collation) {
-        change(collation.schema(), out -> out.put(collation), objects -> objects.with(collation));
-    }
-
-    public void remove(CollationDescriptor collation) {
-        change(
-                collation.schema(),
-                out -> out.remove(collation),
-                objects -> objects.without(collation));
-    }
-
-    public void put(RoleDescriptor role) {
-        changeIn(Catalog.SHARED, out -> out.put(role), objects -> objects.with(role));
-    }
-
-    public void remove(RoleDescriptor role) {
-        changeIn(Catalog.SHARED, out -> out.remove(role), objects -> objects.without(role));
     }
 
     public void put(RightsDescriptor rights) {
         boolean isOfDatabase = catalog().database(rights.object()) != null;
         changeIn(
                 isOfDatabase ? Catalog.SHARED : temporary.database(),
-                out -> out.put(rights),
                 objects -> objects.with(rights));
-    }
-
-    public void put(TextSearchDescriptor configuration) {
-        ClusterFeature.TEXT_SEARCH_CONFIGURATIONS.require(manager.env());
-        put(known().database().with(configuration));
-    }
-
-    public void remove(TextSearchDescriptor configuration) {
-        comment(
-                new CommentTarget(CommentTarget.SEARCH_CONFIGURATION, configuration.oid(), 0),
-                null);
-        put(known().database().without(configuration));
     }
 
     public void put(Replication replication) {
@@ -788,7 +701,7 @@ public final class SchemaTransaction {
         }
     }
 
-    public void put(DatabaseDescriptor database) {
+    private void putDatabase(DatabaseDescriptor database) {
         requireInStatement();
         if (!database.equals(catalog().database(database.oid()))) {
             overlay.changeDatabases(out -> out.put(database), catalog().with(database));
@@ -803,10 +716,10 @@ public final class SchemaTransaction {
     }
 
     /// Removes a database with everything in it. Its rows are left to [DeadStorages].
-    public void remove(DatabaseDescriptor database) {
+    private void removeDatabase(DatabaseDescriptor database) {
         long oid = database.oid();
-        comment(new CommentTarget(CommentTarget.DATABASE, oid, 0), null);
-        changeIn(Catalog.SHARED, out -> out.removeRights(oid), all -> all.withoutRights(oid));
+        comment(database.address(), null);
+        changeIn(Catalog.SHARED, all -> all.withoutRights(oid));
         catalog()
                 .objects(oid)
                 .sequences()
@@ -823,43 +736,35 @@ public final class SchemaTransaction {
 
     /// @param text null to take the comment away
     public void comment(CommentTarget target, @Nullable String text) {
-        Consumer<CatalogWriter> write =
-                text == null
-                        ? out -> out.removeComment(target)
-                        : out -> out.putComment(target, text);
-        UnaryOperator<SchemaObjects> change =
-                objects ->
-                        text == null
-                                ? objects.withoutComment(target)
-                                : objects.withComment(target, text);
-        if (target.isShared()) {
-            changeIn(Catalog.SHARED, write, change);
+        UnaryOperator<SchemaObjects> change = objects -> objects.withComment(target, text);
+        if (temporary.has(target)) {
+            temporary.change(change);
         } else {
-            change(temporary.has(target) ? temporary.namespace() : "", write, change);
+            changeIn(target.isShared() ? Catalog.SHARED : temporary.database(), change);
         }
     }
 
-    /// Changes an object of the session's database, or a temporary one.
-    ///
-    /// @param namespace that the object is in
-    /// @param write stores the change for all nodes
-    private void change(
-            String namespace, Consumer<CatalogWriter> write, UnaryOperator<SchemaObjects> change) {
-        if (temporary.isNamespace(namespace)) {
+    /// Changes the set that an object belongs to: the session's temporary objects, the cluster's, or a database's.
+    private void changeScopeOf(CatalogObject object, UnaryOperator<SchemaObjects> change) {
+        if (object.catalogKind().storage() == CatalogKind.Storage.CLUSTER) {
+            changeIn(Catalog.SHARED, change);
+        } else if (temporary.isNamespace(
+                object instanceof CatalogObject.InSchema member
+                        ? member.schema()
+                        : object.name())) {
             temporary.change(change);
         } else {
-            changeIn(temporary.database(), write, change);
+            changeIn(catalog().databaseOfTable(object.oid(), temporary.database()), change);
         }
     }
 
     /// Changes the objects of a scope of the [Catalog].
-    public void changeIn(
-            long scope, Consumer<CatalogWriter> write, UnaryOperator<SchemaObjects> change) {
+    public void changeIn(long scope, UnaryOperator<SchemaObjects> change) {
         requireInStatement();
         if (scope != Catalog.SHARED && catalog().database(scope) == null) {
             throw Catalog.databaseDropped();
         }
-        overlay.change(scope, write, change);
+        overlay.change(scope, change);
     }
 
     private void requireInStatement() {

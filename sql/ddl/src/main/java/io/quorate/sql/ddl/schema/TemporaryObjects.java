@@ -143,10 +143,7 @@ public final class TemporaryObjects {
     }
 
     void change(UnaryOperator<SchemaObjects> change) {
-        SchemaObjects objects = change.apply(current.objects());
-        for (CommentTarget orphan : objects.orphanedComments(current.objects())) {
-            objects = objects.withoutComment(orphan);
-        }
+        SchemaObjects objects = change.apply(current.objects()).withoutOrphans(current.objects());
         memory.grow(DescriptorSizes.added(current.objects(), objects));
         current = new State(objects, current.onCommit());
     }

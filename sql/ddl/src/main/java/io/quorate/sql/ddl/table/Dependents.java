@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -248,7 +249,7 @@ public final class Dependents {
                 changes.put(table.withForeignKeys(keys));
             }
         }
-        views.forEach(view -> changes.remove(view.relation()));
+        views.forEach(view -> changes.remove((CatalogObject) view.relation()));
         expressions.forEach(use -> use.drop().run());
         routines.forEach(changes::remove);
     }
