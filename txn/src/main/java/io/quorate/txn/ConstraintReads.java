@@ -9,18 +9,26 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.buffer.MutationBuffer;
-import io.quorate.txn.internal.ConstraintTransaction;
+import io.quorate.txn.internal.ConstraintAccess;
+import io.quorate.txn.internal.UpsertLocks;
 import io.quorate.txn.lock.Conflicts;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Implements [ConstraintTransaction].
+/// Implements [ConstraintAccess].
 ///
 /// The commit fails if a guarded key has a conflicting commit after its lock's timestamp. So a check must never read
 /// below that timestamp: a held lock raises the check's snapshot, and a noted lock is lowered to it.
-record ConstraintReads(TransactionParts parts, RowLocking locking, TransactionReads reads) {
-    <T extends @Nullable Object> T atLatest(Supplier<T> check) {
+record ConstraintReads(
+        TransactionParts parts,
+        RowLocking locking,
+        TransactionReads reads,
+        TransactionWrites writes)
+        implements ConstraintAccess {
+    @Override
+    public <T extends @Nullable Object> T atLatest(Supplier<T> check) {
         parts.lifetime().checkWritable();
         Snapshots snapshots = parts.snapshots();
         MutationBuffer buffer = parts.buffer();
@@ -43,7 +51,8 @@ record ConstraintReads(TransactionParts parts, RowLocking locking, TransactionRe
         }
     }
 
-    void guard(List<ByteSlice> keys, RowLock mode) {
+    @Override
+    public void guard(List<ByteSlice> keys, RowLock mode) {
         TransactionLocks locks = parts.locks();
         Timestamp read = parts.snapshots().timestamp();
         if (!locking.isPessimistic()) {
@@ -56,7 +65,8 @@ record ConstraintReads(TransactionParts parts, RowLocking locking, TransactionRe
         }
     }
 
-    void awaitWriters(List<ByteSlice> keys) {
+    @Override
+    public void awaitWriters(List<ByteSlice> keys) {
         List<ByteSlice> open =
                 keys.stream()
                         .filter(key ->
@@ -67,11 +77,58 @@ record ConstraintReads(TransactionParts parts, RowLocking locking, TransactionRe
         }
     }
 
-    void requireVisible(ByteSlice key) {
+    @Override
+    public void requireVisible(ByteSlice key) {
         if (parts.options().isolation() != Isolation.READ_COMMITTED
                 && !parts.buffer().has(key)
                 && reads.get(key) == null) {
             throw Conflicts.newerRow(parts.options().autocommit());
+        }
+    }
+
+    @Override
+    public boolean withoutWaiting(Runnable work) {
+        return parts.locks().withoutWaiting(work);
+    }
+
+    @Override
+    public @Nullable ByteSlice getNewest(ByteSlice key) {
+        return parts.snapshots()
+                .<@Nullable ByteSlice>at(
+                        parts.snapshots().forCheck(Timestamp.MAX), () -> reads.get(key));
+    }
+
+    @Override
+    public void requireUnchanged(ByteSlice key) {
+        if (!locking.isPessimistic()
+                && parts.snapshots().hasNestedSnapshots()
+                && !Objects.equals(reads.get(key), getNewest(key))) {
+            throw Conflicts.newerRow(true);
+        }
+    }
+
+    @Override
+    public UpsertLocks upsertLocks(boolean updates) {
+        return new UpsertLocking(parts, locking, this, updates);
+    }
+
+    @Override
+    public void beginBlindInserts() {
+        writes.setBlind(parts.options().isolation() == Isolation.READ_COMMITTED);
+    }
+
+    @Override
+    public void runCheck(Runnable check) {
+        try {
+            check.run();
+        } catch (QuorateException error) {
+            if (!writes.isBlind() || error.code() != ErrorCode.NEWER_ROW) {
+                throw error;
+            }
+            this.<@Nullable Void>atLatest(() -> {
+                check.run();
+                return null;
+            });
         }
     }
 }

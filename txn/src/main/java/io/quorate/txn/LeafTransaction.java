@@ -3,9 +3,9 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.buffer.LockLog;
 import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.leaf.Delta;
 import io.quorate.txn.leaf.Seed;
@@ -83,7 +83,7 @@ final class LeafTransaction implements LeafTransactions.Leaf {
     }
 
     @Override
-    public Transaction transaction() {
+    public InternalTransaction transaction() {
         return transaction;
     }
 

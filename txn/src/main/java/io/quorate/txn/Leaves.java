@@ -14,6 +14,7 @@ import io.quorate.txn.api.TransactionManager.Outcome;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.Backoff;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.leaf.ReceiptSlots;
 import io.quorate.txn.leaf.Seed;
@@ -88,7 +89,8 @@ final class Leaves implements LeafTransactions {
     }
 
     private record WholeTransaction(
-            Transaction transaction, Receipt receipt, Timestamp unusedTimestamp) implements Whole {
+            InternalTransaction transaction, Receipt receipt, Timestamp unusedTimestamp)
+            implements Whole {
         @Override
         public void putReceipt(ByteSlice result) {
             ByteWriter value = new ByteWriter(Long.BYTES + result.length());

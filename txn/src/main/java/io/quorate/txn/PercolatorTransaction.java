@@ -2,8 +2,6 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
@@ -22,20 +20,15 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.NestedWrites;
 import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.call.ValueBudget;
-import io.quorate.txn.internal.BlindInserts;
-import io.quorate.txn.internal.ConstraintTransaction;
-import io.quorate.txn.internal.InsertChecks;
+import io.quorate.txn.internal.ConstraintAccess;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
-import io.quorate.txn.internal.LockChecks;
-import io.quorate.txn.internal.UpsertLocks;
 import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.ReadSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// A transaction as its session uses it. This class keeps the boundaries of statements and savepoints, and hands the
 /// rest to its parts: [TransactionLifetime], [Snapshots], [TransactionReads], [RowLocking], [TransactionWrites] and
 /// [TransactionEnd]. Each of them uses only those named before it.
-final class PercolatorTransaction
-        implements InternalTransaction,
-                InsertChecks,
-                BlindInserts,
-                LockChecks,
-                ConstraintTransaction {
+final class PercolatorTransaction implements InternalTransaction {
     private static final TransactionOptions READ_ONLY =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, true, true, 0);
 
@@ -217,7 +205,7 @@ final class PercolatorTransaction
         lifetime.checkRunning();
         // Keys that were computed from outdated rows are not worth a lock.
         locks.runs().requireCurrent();
-        runCheck(locking::takeDeferred);
+        constraints().runCheck(locking::takeDeferred);
     }
 
     @Override
@@ -434,7 +422,7 @@ final class PercolatorTransaction
     }
 
     @Override
-    public View view() {
+    public InternalView view() {
         lifetime.checkRunning();
         return new CursorView(parts, reads, locking, isPlanValid);
     }
@@ -489,72 +477,9 @@ final class PercolatorTransaction
         locking.changesKeyOf(key);
     }
 
-    // Constraints.
-
     @Override
-    public <T extends @Nullable Object> T atLatest(Supplier<T> check) {
-        return new ConstraintReads(parts, locking, reads).atLatest(check);
-    }
-
-    @Override
-    public void guard(List<ByteSlice> keys, RowLock mode) {
-        new ConstraintReads(parts, locking, reads).guard(keys, mode);
-    }
-
-    @Override
-    public void requireVisible(ByteSlice key) {
-        new ConstraintReads(parts, locking, reads).requireVisible(key);
-    }
-
-    @Override
-    public void awaitWriters(List<ByteSlice> keys) {
-        new ConstraintReads(parts, locking, reads).awaitWriters(keys);
-    }
-
-    @Override
-    public boolean withoutWaiting(Runnable work) {
-        return locks.withoutWaiting(work);
-    }
-
-    @Override
-    public @Nullable ByteSlice getNewest(ByteSlice key) {
-        return snapshots.<@Nullable ByteSlice>at(
-                snapshots.forCheck(Timestamp.MAX), () -> reads.get(key));
-    }
-
-    @Override
-    public void requireUnchanged(ByteSlice key) {
-        if (!locking.isPessimistic()
-                && snapshots.hasNestedSnapshots()
-                && !Objects.equals(reads.get(key), getNewest(key))) {
-            throw Conflicts.newerRow(true);
-        }
-    }
-
-    @Override
-    public UpsertLocks upsertLocks(boolean updates) {
-        return new UpsertLocking(
-                parts, locking, new ConstraintReads(parts, locking, reads), updates);
-    }
-
-    @Override
-    public void beginBlindInserts() {
-        writes.setBlind(parts.options().isolation() == Isolation.READ_COMMITTED);
-    }
-
-    @Override
-    public void runCheck(Runnable check) {
-        try {
-            check.run();
-        } catch (QuorateException error) {
-            if (!writes.isBlind() || error.code() != ErrorCode.NEWER_ROW) {
-                throw error;
-            }
-            this.<@Nullable Void>atLatest(() -> {
-                check.run();
-                return null;
-            });
-        }
+    public ConstraintAccess constraints() {
+        return new ConstraintReads(parts, locking, reads, writes);
     }
 
     // Writing.

@@ -14,7 +14,6 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.commit.CommitPlan;
-import io.quorate.txn.internal.BlindInserts;
 import io.quorate.txn.read.SnapshotReader;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A write is taken to be computed from the version of the key in its statement's view, or from its absence there. No
 /// caller has a say in that. Without a lock the view's timestamp is the floor, which the commit checks. Under a lock the
-/// version is checked here. Only the new keys of [BlindInserts] have no floor.
+/// version is checked here. Only the new keys of blind inserts have no floor.
 final class TransactionWrites {
     private static final int CHECKED_KEYS_MAX = 256;
 
@@ -41,7 +40,7 @@ final class TransactionWrites {
     /// The latest timestamp given to [#overwrite].
     private Timestamp readElsewhere = Timestamp.ZERO;
 
-    /// Whether the running statement makes [BlindInserts].
+    /// Whether the running statement makes [blind inserts][ConstraintReads#beginBlindInserts].
     private boolean isBlind;
 
     TransactionWrites(

@@ -128,11 +128,6 @@ final class ReplicaSnapshots {
         return key;
     }
 
-    /// A crash came between beginning and end; it was installed again at opening.
-    void reinstalled(Key key) {
-        installing = key;
-    }
-
     boolean isInstalling() {
         return installing != null;
     }

@@ -75,6 +75,7 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -188,7 +189,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
 
     private QuorateSql(
             Env env,
-            TransactionManager transactions,
+            TransactionManager manager,
             TimestampOracle oracle,
             ClusterMeta meta,
             RegionClient regions,
@@ -198,6 +199,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
             ClientLimits limits) {
         this.env = env;
         this.meta = meta;
+        NodeTransactions transactions = new NodeTransactions(manager);
         Functions functions = Functions.builtin();
         StatementMonitor monitor = new StatementMonitor(env, meta::nodes);
         events = new ClusterEvents(env, meta::nodes);

@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The [Transaction] that Quorate's own classes implement. The released interface has default methods so that older
-/// implementations still compile, and most of them ignore an argument or do nothing. Here they are abstract, so the
-/// compiler reports an omission.
+/// The one transaction type of the SQL engine: the released [Transaction] and the operations that are not promised.
+/// [NodeTransactions] adapts other implementations to it.
+///
+/// The released interface has default methods so that older implementations still compile, and most of them ignore an
+/// argument or do nothing. Here they are abstract, so the compiler reports an omission.
 ///
 /// Three defaults remain, because they lose nothing: `scanEach` and `scanFronts` call `scan`, and one `commit` calls the other.
-public interface InternalTransaction extends Transaction, NestingTransaction {
+public interface InternalTransaction extends Transaction {
     @Override
     @Nullable Timestamp startedAt();
 
@@ -76,7 +78,7 @@ public interface InternalTransaction extends Transaction, NestingTransaction {
     void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey);
 
     @Override
-    @Nullable View view();
+    @Nullable InternalView view();
 
     @Override
     long keysRead();
@@ -90,6 +92,44 @@ public interface InternalTransaction extends Transaction, NestingTransaction {
     /// Tells how to check the plan of the statement that has begun. Inside [#runRestartable] or a [#view], each further
     /// snapshot of the statement must pass the check, which reads at that snapshot.
     void setPlanCheck(BooleanSupplier isValid);
+
+    ConstraintAccess constraints();
+
+    /// Throws the error of the first key that the running statement has inserted and that its snapshot shows. Takes no lock.
+    void checkInserts();
+
+    /// Fails with 40001 if a row lock was lost with its leader and another transaction has used the row, which otherwise
+    /// shows at the commit. It sends every locked key to its region.
+    void checkLocks();
+
+    // Statements that a routine runs inside the running one.
+
+    /// Puts the running statement aside: its snapshot, its place in the write log and the locks that it has yet to take.
+    ///
+    /// @return resumes it
+    Runnable suspendStatement(Nesting nesting);
+
+    /// For a statement that is done reading its input, or has ended.
+    void showNestedWrites();
+
+    /// Whether the key was last written by a statement inside the running one.
+    boolean isWrittenByNested(ByteSlice key);
+
+    /// For [#keepSavepoints].
+    int savepointCount();
+
+    /// Forgets the later savepoints, and keeps what was done since.
+    void keepSavepoints(int count);
+
+    /// How the nested statements relate to the suspended one.
+    enum Nesting {
+        /// They begin no statement: they read its snapshot, without its writes, and write nothing.
+        SAME_VIEW,
+        /// They are statements like any other.
+        OWN_VIEWS,
+        /// As `OWN_VIEWS`, and it does not see their writes until it writes itself or [#showNestedWrites] is called.
+        OWN_VIEWS_HIDDEN
+    }
 
     /// A [View] that cannot ignore the lock mode.
     interface InternalView extends View {

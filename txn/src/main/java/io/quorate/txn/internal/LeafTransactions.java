@@ -67,7 +67,7 @@ public interface LeafTransactions {
 
     /// It ends with `transaction().rollback()`.
     interface Leaf {
-        Transaction transaction();
+        InternalTransaction transaction();
 
         /// About how large its delta is.
         long bytes();
@@ -87,7 +87,7 @@ public interface LeafTransactions {
     }
 
     interface Whole {
-        Transaction transaction();
+        InternalTransaction transaction();
 
         /// Just before the commit, if there are writes.
         void putReceipt(ByteSlice result);

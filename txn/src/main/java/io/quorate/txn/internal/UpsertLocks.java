@@ -27,7 +27,7 @@ public interface UpsertLocks {
     /// @param keys in ascending order
     void lockAbsent(List<ByteSlice> keys);
 
-    /// As [ConstraintTransaction#awaitWriters], for rows to skip. A later run of the statement does not wait for them again,
+    /// As [ConstraintAccess#awaitWriters], for rows to skip. A later run of the statement does not wait for them again,
     /// since it holds the keys of later rows.
     ///
     /// @param keys in ascending order

@@ -12,7 +12,6 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NestingTransaction;
 import io.quorate.txn.model.TxnWorld;
 import java.util.List;
 import java.util.function.Consumer;
@@ -119,7 +118,7 @@ class WriteChecksTest {
     }
 
     private static void nested(InternalTransaction transaction, Runnable statement) {
-        Runnable resume = transaction.suspendStatement(NestingTransaction.Nesting.OWN_VIEWS);
+        Runnable resume = transaction.suspendStatement(InternalTransaction.Nesting.OWN_VIEWS);
         transaction.beginStatement();
         statement.run();
         transaction.endStatement();

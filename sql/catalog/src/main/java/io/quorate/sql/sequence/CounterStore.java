@@ -10,9 +10,9 @@ import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -25,13 +25,13 @@ public final class CounterStore {
     private static final TransactionOptions OPTIONS =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0);
 
-    private final TransactionManager transactions;
+    private final NodeTransactions transactions;
     private final AtomicLong newestWrite = new AtomicLong();
 
     /// @param counter null if the sequence was never used
     record Reading(@Nullable Counter counter, Timestamp at) {}
 
-    public CounterStore(TransactionManager transactions) {
+    public CounterStore(NodeTransactions transactions) {
         this.transactions = transactions;
     }
 
@@ -55,7 +55,7 @@ public final class CounterStore {
 
     /// Starts a new counter at a position, as part of the transaction that creates it.
     public static void start(
-            Transaction transaction, SequenceDescriptor sequence, SequencePosition at) {
+            InternalTransaction transaction, SequenceDescriptor sequence, SequencePosition at) {
         if (at.called() || at.value() != sequence.first()) {
             put(transaction, sequence.counter(), new Counter(at.value(), at.called(), null));
         }
@@ -78,7 +78,7 @@ public final class CounterStore {
     }
 
     Reading read(long oid) {
-        Transaction transaction = transactions.begin(OPTIONS);
+        InternalTransaction transaction = transactions.begin(OPTIONS);
         try {
             return new Reading(get(transaction, oid), transaction.start());
         } finally {
@@ -89,7 +89,7 @@ public final class CounterStore {
     /// True if the counter is `wanted` now; false if it has become something else.
     boolean compareAndSet(long oid, @Nullable Counter expected, @Nullable Counter wanted) {
         for (int attempt = 1; ; attempt++) {
-            Transaction transaction = transactions.begin(OPTIONS);
+            InternalTransaction transaction = transactions.begin(OPTIONS);
             try {
                 Counter found = get(transaction, oid);
                 if (Objects.equals(found, wanted)) {
@@ -125,11 +125,11 @@ public final class CounterStore {
         }
     }
 
-    static void put(Transaction transaction, long oid, Counter counter) {
+    static void put(InternalTransaction transaction, long oid, Counter counter) {
         transaction.put(key(oid), counter.encode());
     }
 
-    private static @Nullable Counter get(Transaction transaction, long oid) {
+    private static @Nullable Counter get(InternalTransaction transaction, long oid) {
         ByteSlice stored = transaction.get(key(oid));
         return stored == null ? null : Counter.decode(stored);
     }

@@ -11,8 +11,8 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,7 +43,7 @@ public final class Sequences {
         private volatile long usedNanos;
     }
 
-    public Sequences(Env env, TransactionManager transactions) {
+    public Sequences(Env env, NodeTransactions transactions) {
         this.env = env;
         this.store = new CounterStore(transactions);
     }
@@ -115,7 +115,7 @@ public final class Sequences {
 
     /// Starts a new sequence where another one stands, as part of the transaction that creates it.
     public void copyPosition(
-            SequenceDescriptor from, SequenceDescriptor to, Transaction transaction) {
+            SequenceDescriptor from, SequenceDescriptor to, InternalTransaction transaction) {
         CounterStore.start(transaction, to, position(from));
     }
 

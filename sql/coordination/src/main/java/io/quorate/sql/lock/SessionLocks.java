@@ -10,8 +10,8 @@ import io.quorate.sql.lock.node.LocalClaim;
 import io.quorate.sql.lock.node.LocalClaim.Outcome;
 import io.quorate.sql.lock.node.LockLease;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitGraph.Waiter;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -62,7 +62,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     private volatile Timestamp commitLimit = Timestamp.ZERO;
     private long waits;
-    private volatile @Nullable Transaction transaction;
+    private volatile @Nullable InternalTransaction transaction;
     private volatile @Nullable Thread thread;
 
     public enum Scope {
@@ -534,7 +534,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     // For the deadlock detector and pg_locks.
 
     /// The transaction whose row locks count as the session's from now on.
-    public void runs(Transaction current) {
+    public void runs(InternalTransaction current) {
         transaction = current;
     }
 
@@ -555,7 +555,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     /// From any thread.
     @Nullable Timestamp transactionStart() {
-        Transaction current = transaction;
+        InternalTransaction current = transaction;
         return current == null ? null : current.startedAt();
     }
 

@@ -13,7 +13,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -66,7 +66,7 @@ public final class NotificationHub {
 
     public NotificationHub(
             Env env,
-            TransactionManager transactions,
+            NodeTransactions transactions,
             TimestampOracle oracle,
             Supplier<List<NodeId>> nodes) {
         this.env = env;

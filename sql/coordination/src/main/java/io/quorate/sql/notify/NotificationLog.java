@@ -15,8 +15,9 @@ import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -57,7 +58,7 @@ final class NotificationLog {
     static final long RETAINED_MILLIS = 120_000;
 
     private final Env env;
-    private final TransactionManager transactions;
+    private final NodeTransactions transactions;
     private final TimestampOracle oracle;
     private final LongAdder rowsRead;
 
@@ -66,7 +67,7 @@ final class NotificationLog {
     /// @param order drawn when its commit began
     record Entry(long order, long database, List<Notification> notifications) {}
 
-    NotificationLog(Env env, TransactionManager transactions, TimestampOracle oracle) {
+    NotificationLog(Env env, NodeTransactions transactions, TimestampOracle oracle) {
         this.env = env;
         this.transactions = transactions;
         this.oracle = oracle;
@@ -76,7 +77,7 @@ final class NotificationLog {
     /// Adds the row to a transaction that is about to commit. Returns the limit for that commit, which is extended when it is
     /// asked for again.
     Supplier<Timestamp> append(
-            Transaction transaction, long database, Collection<Notification> sent) {
+            InternalTransaction transaction, long database, Collection<Notification> sent) {
         ByteSlice value = encode(database, sent);
         Timestamp now = oracle.next();
         long seconds = (transaction.requestBytes() + value.length()) / BYTES_PER_SECOND;
@@ -90,8 +91,8 @@ final class NotificationLog {
         commitAlone(transaction -> append(transaction, database, sent));
     }
 
-    private void commitAlone(Function<Transaction, Supplier<Timestamp>> write) {
-        Transaction transaction = begin(false);
+    private void commitAlone(Function<InternalTransaction, Supplier<Timestamp>> write) {
+        InternalTransaction transaction = begin(false);
         try {
             transaction.commit(write.apply(transaction));
         } catch (RuntimeException | Error failure) {
@@ -155,7 +156,7 @@ final class NotificationLog {
         /// The first call only finds the starting point, and its result is to be ignored.
         List<Entry> next() {
             boolean hasMarkers = ClusterFeature.NOTIFICATION_MARKERS.isActive(env);
-            Transaction transaction = begin(true);
+            InternalTransaction transaction = begin(true);
             try {
                 Timestamp snapshot = transaction.readTimestamp();
                 Timestamp next = plus(snapshot, hasMarkers ? COMMIT_MILLIS - PROMPT_MILLIS : 0);
@@ -173,7 +174,7 @@ final class NotificationLog {
             }
         }
 
-        private Map<ByteSlice, Entry> unseen(Transaction transaction, ByteSlice start) {
+        private Map<ByteSlice, Entry> unseen(InternalTransaction transaction, ByteSlice start) {
             Map<ByteSlice, Entry> found = new TreeMap<>();
             List<ByteSlice> late = new ArrayList<>();
             KeyRange range = new KeyRange(start, key(Timestamp.MAX, 0));
@@ -211,7 +212,7 @@ final class NotificationLog {
         }
         Timestamp end = Timestamp.of(safePoint.millis() - RETAINED_MILLIS, 0);
         KeyRange range = new KeyRange(key(Timestamp.ZERO, 0), key(end, 0));
-        Transaction transaction = begin(true);
+        InternalTransaction transaction = begin(true);
         try (Transaction.RowCursor rows = transaction.scan(range, false, 1)) {
             return rows.next() == null ? null : range;
         } finally {
@@ -219,7 +220,7 @@ final class NotificationLog {
         }
     }
 
-    private Transaction begin(boolean readOnly) {
+    private InternalTransaction begin(boolean readOnly) {
         return transactions.begin(
                 new TransactionOptions(
                         Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, readOnly, false, 0));

@@ -15,8 +15,8 @@ import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Chooses the timestamp and the key ranges of a backup. The ranges are those that the catalog names at some time that
 /// the backup covers, which leaves out dropped and temporary tables and uncommitted bulk loads.
 record BackupPlanner(
-        TransactionManager transactions,
-        CatalogStore store,
-        ClusterMeta meta,
-        RegionClient regions) {
+        NodeTransactions transactions, CatalogStore store, ClusterMeta meta, RegionClient regions) {
     private static final int PAGE_BYTES = 256 << 10;
 
     /// See [BackupService#begin].
@@ -106,7 +103,7 @@ record BackupPlanner(
     }
 
     private Catalog catalogAt(Timestamp snapshot, @Nullable Catalog known) {
-        Transaction transaction = transactions.readAt(snapshot);
+        InternalTransaction transaction = transactions.readAt(snapshot);
         try {
             return store.load(transaction, known);
         } finally {

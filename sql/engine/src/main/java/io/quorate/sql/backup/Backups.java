@@ -23,14 +23,14 @@ import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A node's [BackupService], and what backups and restores ask of garbage collection and of new connections.
 public final class Backups implements BackupService {
     private final Env env;
-    private final TransactionManager transactions;
+    private final NodeTransactions transactions;
     private final OwnTransactions own;
     private final TimestampOracle oracle;
     private final RegionClient regions;
@@ -41,7 +41,7 @@ public final class Backups implements BackupService {
 
     public Backups(
             Env env,
-            TransactionManager transactions,
+            NodeTransactions transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             CatalogStore store,

@@ -8,6 +8,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,20 +23,20 @@ record Hold(long backup, Timestamp at, long untilMillis) {
     private static final int VERSION = 1;
     private static final long REMEMBERED_MILLIS = 7 * 24 * 3_600_000L;
 
-    static @Nullable Hold read(Transaction transaction, long backup) {
+    static @Nullable Hold read(InternalTransaction transaction, long backup) {
         ByteSlice value = transaction.get(key(backup));
         return value == null ? null : decode(backup, value);
     }
 
     /// The lowest timestamp that is held at that time.
-    static Timestamp lowest(Transaction transaction, long nowMillis) {
+    static Timestamp lowest(InternalTransaction transaction, long nowMillis) {
         return all(transaction).stream()
                 .filter(hold -> hold.untilMillis > nowMillis)
                 .map(Hold::at)
                 .reduce(Timestamp.MAX, Timestamp::min);
     }
 
-    static void forgetOld(Transaction transaction) {
+    static void forgetOld(InternalTransaction transaction) {
         for (Hold hold : all(transaction)) {
             if (hold.untilMillis < transaction.start().millis() - REMEMBERED_MILLIS) {
                 transaction.delete(key(hold.backup));
@@ -43,7 +44,7 @@ record Hold(long backup, Timestamp at, long untilMillis) {
         }
     }
 
-    void write(Transaction transaction) {
+    void write(InternalTransaction transaction) {
         ByteWriter out = new ByteWriter();
         out.putByte(VERSION);
         out.putLong(at.value());
@@ -51,7 +52,7 @@ record Hold(long backup, Timestamp at, long untilMillis) {
         transaction.put(key(backup), out.toSlice());
     }
 
-    private static List<Hold> all(Transaction transaction) {
+    private static List<Hold> all(InternalTransaction transaction) {
         List<Hold> holds = new ArrayList<>();
         try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(PREFIX), false, 0)) {
             for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {

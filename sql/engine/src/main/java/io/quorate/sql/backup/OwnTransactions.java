@@ -3,21 +3,21 @@ package io.quorate.sql.backup;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Short transactions on the state of backups and restores.
-record OwnTransactions(TransactionManager manager) {
+record OwnTransactions(NodeTransactions manager) {
     private static final TransactionOptions OPTIONS =
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, false, false, 0);
 
     /// Commits what the body wrote. A conflict is thrown: the client repeats its call.
-    <T extends @Nullable Object> T call(Function<Transaction, T> body) {
-        Transaction transaction = manager.begin(OPTIONS);
+    <T extends @Nullable Object> T call(Function<InternalTransaction, T> body) {
+        InternalTransaction transaction = manager.begin(OPTIONS);
         try {
             T result = body.apply(transaction);
             if (transaction.hasWrites()) {
@@ -30,8 +30,8 @@ record OwnTransactions(TransactionManager manager) {
     }
 
     /// Rolls back what the body wrote.
-    <T> T dryRun(Function<Transaction, T> body) {
-        Transaction transaction = manager.begin(OPTIONS);
+    <T> T dryRun(Function<InternalTransaction, T> body) {
+        InternalTransaction transaction = manager.begin(OPTIONS);
         try {
             return body.apply(transaction);
         } finally {
@@ -39,7 +39,7 @@ record OwnTransactions(TransactionManager manager) {
         }
     }
 
-    void run(Consumer<Transaction> body) {
+    void run(Consumer<InternalTransaction> body) {
         call(transaction -> {
             body.accept(transaction);
             return true;

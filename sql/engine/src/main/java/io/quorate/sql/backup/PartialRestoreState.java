@@ -9,6 +9,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +24,12 @@ record PartialRestoreState(
     private static final int VERSION = 1;
     private static final long REMEMBERED_MILLIS = 7 * 24 * 3_600_000L;
 
-    static @Nullable PartialRestoreState read(Transaction transaction, long id) {
+    static @Nullable PartialRestoreState read(InternalTransaction transaction, long id) {
         ByteSlice value = transaction.get(key(id));
         return value == null ? null : decode(id, value);
     }
 
-    static void forgetOld(Transaction transaction) {
+    static void forgetOld(InternalTransaction transaction) {
         List<ByteSlice> old = new ArrayList<>();
         try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(PREFIX), false, 0)) {
             for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
@@ -57,7 +58,7 @@ record PartialRestoreState(
     }
 
     /// @param readAt the commit fails if the state has been written since
-    void write(Transaction transaction, Timestamp readAt) {
+    void write(InternalTransaction transaction, Timestamp readAt) {
         ByteWriter out = new ByteWriter();
         out.putByte(VERSION);
         out.putLong(start.value());

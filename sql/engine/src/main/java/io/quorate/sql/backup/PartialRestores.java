@@ -12,7 +12,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.internal.PartialRestore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -65,7 +65,8 @@ final class PartialRestores implements PartialRestore {
         return new Plan(part.prefixes(state.firstStorage()), messages);
     }
 
-    private PartialRestoreState reserve(long id, SelectedPart part, Transaction transaction) {
+    private PartialRestoreState reserve(
+            long id, SelectedPart part, InternalTransaction transaction) {
         RestoreState whole = RestoreState.unfinished(transaction);
         if (whole != null) {
             throw whole.refusal();
@@ -85,7 +86,7 @@ final class PartialRestores implements PartialRestore {
     }
 
     /// Garbage collection takes storage without a name only once it has passed the time of its first rows.
-    private static void hold(PartialRestoreState state, Transaction transaction) {
+    private static void hold(PartialRestoreState state, InternalTransaction transaction) {
         long nowMillis = transaction.start().millis();
         Hold hold = Hold.read(transaction, state.id());
         if (hold == null || hold.untilMillis() - nowMillis < HOLD_MILLIS / 2) {
@@ -134,7 +135,7 @@ final class PartialRestores implements PartialRestore {
     }
 
     private void commit(long id, SelectedPart part, DdlSession session) {
-        Transaction transaction = session.changes().transaction();
+        InternalTransaction transaction = session.changes().transaction();
         Timestamp readAt = transaction.readTimestamp();
         PartialRestoreState state = stateOf(id, transaction);
         if (state.isFinished() || state.tables() != part.tableCount()) {
@@ -152,7 +153,7 @@ final class PartialRestores implements PartialRestore {
                 .toList();
     }
 
-    private static PartialRestoreState stateOf(long id, Transaction transaction) {
+    private static PartialRestoreState stateOf(long id, InternalTransaction transaction) {
         PartialRestoreState state = PartialRestoreState.read(transaction, id);
         if (state == null) {
             throw notRunning();

@@ -8,7 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.BackupService;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
     }
 
     /// Null if no restore was begun.
-    static @Nullable RestoreState read(Transaction transaction) {
+    static @Nullable RestoreState read(InternalTransaction transaction) {
         ByteSlice value = transaction.get(KEY);
         if (value == null) {
             return null;
@@ -44,12 +44,12 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
                 new Timestamp(in.getLong()));
     }
 
-    static @Nullable RestoreState unfinished(Transaction transaction) {
+    static @Nullable RestoreState unfinished(InternalTransaction transaction) {
         RestoreState state = read(transaction);
         return state == null || state.phase == Phase.FINISHED ? null : state;
     }
 
-    static void delete(Transaction transaction) {
+    static void delete(InternalTransaction transaction) {
         transaction.delete(KEY);
     }
 
@@ -57,7 +57,7 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
         return new RestoreState(point, next, start);
     }
 
-    void write(Transaction transaction) {
+    void write(InternalTransaction transaction) {
         ByteWriter out = new ByteWriter();
         out.putByte(VERSION);
         out.putLong(point.backup());

@@ -23,7 +23,8 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ final class Restores {
 
     Restores(
             Env env,
-            TransactionManager transactions,
+            NodeTransactions transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             CatalogStore store,
@@ -158,7 +159,7 @@ final class Restores {
         }
     }
 
-    private RestoreState close(Transaction transaction, BackupService.Point point) {
+    private RestoreState close(InternalTransaction transaction, BackupService.Point point) {
         RestoreState running = RestoreState.unfinished(transaction);
         if (running != null) {
             if (!running.point().equals(point)) {
@@ -176,7 +177,7 @@ final class Restores {
     }
 
     /// False, with the cluster open again, if a session wrote something before it ended.
-    private boolean beginLoading(Transaction transaction, BackupService.Point point) {
+    private boolean beginLoading(InternalTransaction transaction, BackupService.Point point) {
         RestoreState state = stateOf(transaction, point);
         if (state.phase() != Phase.CLOSING) {
             return true;
@@ -191,13 +192,14 @@ final class Restores {
     }
 
     /// The rows of a dropped table count, since a restored table may have the same id.
-    private static boolean isEmpty(Transaction transaction) {
+    private static boolean isEmpty(InternalTransaction transaction) {
         try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(Keys.ROWS), false, 1)) {
             return rows.next() == null && CatalogImage.isEmpty(transaction);
         }
     }
 
-    private static RestoreState stateOf(Transaction transaction, BackupService.Point point) {
+    private static RestoreState stateOf(
+            InternalTransaction transaction, BackupService.Point point) {
         RestoreState state = RestoreState.read(transaction);
         if (state == null || !state.point().equals(point)) {
             throw notRunning();
@@ -205,7 +207,8 @@ final class Restores {
         return state;
     }
 
-    private static RestoreState loading(Transaction transaction, BackupService.Point point) {
+    private static RestoreState loading(
+            InternalTransaction transaction, BackupService.Point point) {
         RestoreState state = stateOf(transaction, point);
         if (state.phase() != Phase.LOADING) {
             throw notRunning();

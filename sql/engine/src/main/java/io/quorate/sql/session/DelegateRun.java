@@ -45,8 +45,8 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import java.util.ArrayList;
@@ -155,7 +155,7 @@ final class DelegateRun {
         }
     }
 
-    private Transaction begin(TransactionOptions options) {
+    private InternalTransaction begin(TransactionOptions options) {
         return switch (request.scope()) {
             case InLeaf scope -> {
                 leaf = leaves.beginLeaf(scope.seed());

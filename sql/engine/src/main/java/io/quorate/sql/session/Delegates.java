@@ -14,7 +14,6 @@ import io.quorate.sql.session.forward.SessionKey;
 import io.quorate.sql.session.forward.TableLeaders;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
-import io.quorate.txn.internal.InternalTransactionManager;
 import io.quorate.txn.internal.LeafTransactions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,10 +53,7 @@ public final class Delegates implements AutoCloseable {
     public Delegates(Services services, IntSupplier processIds) {
         this.services = services;
         this.processIds = processIds;
-        leaves =
-                services.transactions() instanceof InternalTransactionManager manager
-                        ? manager.leaves()
-                        : null;
+        leaves = services.transactions().leaves();
         leaders = new TableLeaders(services.env(), services.regions(), services.meta()::nodes);
     }
 

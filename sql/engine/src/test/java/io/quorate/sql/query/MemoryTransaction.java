@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction alone in the world: a sorted map that can be put back to where a statement began.
-final class MemoryTransaction implements Transaction, WithoutLocks {
+final class MemoryTransaction implements Transaction {
     private final TreeMap<ByteSlice, ByteSlice> values = new TreeMap<>();
     private TreeMap<ByteSlice, ByteSlice> before = new TreeMap<>();
 

@@ -12,6 +12,7 @@ import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -30,7 +31,7 @@ final class PostingScanTest {
     private static final int TERMS = 16;
 
     private final SimRandom random = new SimRandom(SEED);
-    private final MemoryTransaction transaction = new MemoryTransaction();
+    private final InternalTransaction transaction = new WithoutLocks(new MemoryTransaction());
     private final NodeMemory memory = new NodeMemory(64 << 20, 64 << 20);
     private final TemporaryFiles files = new TemporaryFiles(new SimDisk(random), new Metrics());
 

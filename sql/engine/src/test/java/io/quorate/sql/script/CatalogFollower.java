@@ -8,9 +8,8 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
@@ -18,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Knows the schema as another node does, which reads only what changed.
 final class CatalogFollower {
-    private final TransactionManager transactions;
+    private final MemoryStore transactions;
     private final CatalogStore store = new CatalogStore(new NoViews());
     private @Nullable Catalog known;
 
-    CatalogFollower(TransactionManager transactions) {
+    CatalogFollower(MemoryStore transactions) {
         this.transactions = transactions;
     }
 
@@ -41,8 +40,8 @@ final class CatalogFollower {
                 .containsExactlyElementsOf(stored.schemas().stream().map(Schema::objects).toList());
     }
 
-    private Catalog read(Function<Transaction, Catalog> reading) {
-        Transaction transaction =
+    private Catalog read(Function<InternalTransaction, Catalog> reading) {
+        InternalTransaction transaction =
                 transactions.begin(
                         new TransactionOptions(
                                 Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, true, false, 0));

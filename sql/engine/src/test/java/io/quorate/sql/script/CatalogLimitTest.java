@@ -15,8 +15,8 @@ import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -67,7 +67,7 @@ class CatalogLimitTest {
             edits.writer(DatabaseDescriptor.FIRST_OID)
                     .putComment(new CommentTarget(CommentTarget.RELATION, table, column), LONG);
         }
-        Transaction transaction =
+        InternalTransaction transaction =
                 node.store()
                         .begin(
                                 new TransactionOptions(

@@ -24,6 +24,7 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.api.TransactionManager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,10 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     }
 
     QuorateSql engine(ClusterMeta meta, Planner planner) {
+        return engine(meta, planner, store);
+    }
+
+    QuorateSql engine(ClusterMeta meta, Planner planner, TransactionManager transactions) {
         MachineEnv.Halt halt =
                 (_, reason, cause) -> {
                     throw new IllegalStateException(reason, cause);
@@ -105,7 +110,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
                         halt);
         return new QuorateSql(
                 new ClusterEnv(env, this, () -> clusterVersion),
-                store,
+                transactions,
                 this,
                 meta,
                 this,

@@ -16,7 +16,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.NestingTransaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -69,14 +69,15 @@ final class MemoryStore implements TransactionManager {
     }
 
     @Override
-    public Transaction begin(TransactionOptions options) {
+    public InternalTransaction begin(TransactionOptions options) {
         return new MemoryTransaction(
-                tick(), options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC);
+                tick(), options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC)
+        .new Internal();
     }
 
     @Override
-    public Transaction readAt(Timestamp snapshot) {
-        return new MemoryTransaction(snapshot, true);
+    public InternalTransaction readAt(Timestamp snapshot) {
+        return new MemoryTransaction(snapshot, true).new Internal();
     }
 
     @Override
@@ -84,7 +85,7 @@ final class MemoryStore implements TransactionManager {
         return Outcome.COMMITTED;
     }
 
-    private final class MemoryTransaction implements Transaction, NestingTransaction, WithoutLocks {
+    private final class MemoryTransaction implements Transaction {
         private final Timestamp start;
         private final boolean isOptimistic;
         // Empty for a deleted key.
@@ -134,63 +135,70 @@ final class MemoryStore implements TransactionManager {
             }
         }
 
-        /// Hides nothing from the suspended statement: simulations test that.
-        @Override
-        public Runnable suspendStatement(Nesting nesting) {
-            TreeMap<ByteSlice, Optional<ByteSlice>> outer = atStatement;
-            TreeMap<ByteSlice, Optional<ByteSlice>> outerEarlier = earlier;
-            earlier = nesting == Nesting.SAME_VIEW ? atStatement : null;
-            Map<ByteSlice, Optional<ByteSlice>> outerNested = nested;
-            Map<ByteSlice, Optional<ByteSlice>> before =
-                    nesting == Nesting.SAME_VIEW ? null : new TreeMap<>(writes);
-            nested = new TreeMap<>();
-            return () -> {
-                nested = outerNested;
-                if (before != null) {
-                    writes.forEach((key, value) -> {
-                        if (!value.equals(before.get(key))) {
-                            outerNested.put(key, value);
-                        }
-                    });
+        /// Adds nested statements.
+        private final class Internal extends WithoutLocks {
+            Internal() {
+                super(MemoryTransaction.this);
+            }
+
+            /// Hides nothing from the suspended statement: simulations test that.
+            @Override
+            public Runnable suspendStatement(Nesting nesting) {
+                TreeMap<ByteSlice, Optional<ByteSlice>> outer = atStatement;
+                TreeMap<ByteSlice, Optional<ByteSlice>> outerEarlier = earlier;
+                earlier = nesting == Nesting.SAME_VIEW ? atStatement : null;
+                Map<ByteSlice, Optional<ByteSlice>> outerNested = nested;
+                Map<ByteSlice, Optional<ByteSlice>> before =
+                        nesting == Nesting.SAME_VIEW ? null : new TreeMap<>(writes);
+                nested = new TreeMap<>();
+                return () -> {
+                    nested = outerNested;
+                    if (before != null) {
+                        writes.forEach((key, value) -> {
+                            if (!value.equals(before.get(key))) {
+                                outerNested.put(key, value);
+                            }
+                        });
+                    }
+                    atStatement = outer;
+                    earlier = outerEarlier;
+                };
+            }
+
+            @Override
+            public <T extends @Nullable Object> T atLatest(Supplier<T> check) {
+                TreeMap<ByteSlice, Optional<ByteSlice>> outer = earlier;
+                earlier = null;
+                try {
+                    return check.get();
+                } finally {
+                    earlier = outer;
                 }
-                atStatement = outer;
-                earlier = outerEarlier;
-            };
+            }
+
+            @Override
+            public void showNestedWrites() {
+                earlier = null;
+            }
+
+            @Override
+            public boolean isWrittenByNested(ByteSlice key) {
+                return nested.containsKey(key) && nested.get(key).equals(writes.get(key));
+            }
+
+            @Override
+            public int savepointCount() {
+                return marks.size();
+            }
+
+            @Override
+            public void keepSavepoints(int count) {
+                marks.subList(Math.min(count, marks.size()), marks.size()).clear();
+            }
         }
 
         private TreeMap<ByteSlice, Optional<ByteSlice>> shown() {
             return earlier == null ? writes : earlier;
-        }
-
-        @Override
-        public <T extends @Nullable Object> T atLatest(Supplier<T> check) {
-            TreeMap<ByteSlice, Optional<ByteSlice>> outer = earlier;
-            earlier = null;
-            try {
-                return check.get();
-            } finally {
-                earlier = outer;
-            }
-        }
-
-        @Override
-        public void showNestedWrites() {
-            earlier = null;
-        }
-
-        @Override
-        public boolean isWrittenByNested(ByteSlice key) {
-            return nested.containsKey(key) && nested.get(key).equals(writes.get(key));
-        }
-
-        @Override
-        public int savepointCount() {
-            return marks.size();
-        }
-
-        @Override
-        public void keepSavepoints(int count) {
-            marks.subList(Math.min(count, marks.size()), marks.size()).clear();
         }
 
         @Override

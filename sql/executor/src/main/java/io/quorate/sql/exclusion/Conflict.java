@@ -11,7 +11,7 @@ import io.quorate.sql.exclusion.ExclusionIndex.Entry;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ public final class Conflict {
     ///
     /// @param hiddenColumns computes a row's index expressions
     public record Display(
-            Transaction transaction,
+            InternalTransaction transaction,
             Consumer<@Nullable Object[]> hiddenColumns,
             Schema schema,
             SessionFormat format) {}

@@ -9,7 +9,8 @@ import io.quorate.region.api.RowLock;
 import io.quorate.sql.exclusion.ExclusionIndex.Entry;
 import io.quorate.sql.exclusion.ExclusionIndex.Values;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.ConstraintTransaction;
+import io.quorate.txn.internal.ConstraintAccess;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,13 +32,13 @@ public final class ExclusionChecker {
     /// A new row's entry and its two neighbours.
     private static final int WINDOW_ENTRIES = 3;
 
-    private final Transaction transaction;
-    private final ConstraintTransaction constraints;
+    private final InternalTransaction transaction;
+    private final ConstraintAccess constraints;
     private long guardedRows;
 
-    public ExclusionChecker(Transaction transaction) {
+    public ExclusionChecker(InternalTransaction transaction) {
         this.transaction = transaction;
-        constraints = ConstraintTransaction.of(transaction);
+        constraints = transaction.constraints();
     }
 
     /// Throws 23P01 if the rows that the transaction has written violate the constraint.

@@ -14,6 +14,7 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -80,7 +81,7 @@ public final class ExclusionIndex {
     }
 
     /// Reads the whole index; null if the constraint holds.
-    public @Nullable Conflict findConflict(Transaction transaction) {
+    public @Nullable Conflict findConflict(InternalTransaction transaction) {
         Sweep sweep = new Sweep(this);
         try (Transaction.RowCursor cursor =
                 transaction.scan(Keys.ofIndex(rows.table(), descriptor), false, 0)) {

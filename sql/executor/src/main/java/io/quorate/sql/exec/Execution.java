@@ -1,7 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction.InternalView;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public interface Execution extends AutoCloseable {
     @Nullable ByteSlice onlyKey();
 
     /// Makes FOR UPDATE recheck a concurrently changed row instead of restarting the statement.
-    void lockThrough(Transaction.View view);
+    void lockThrough(InternalView view);
 
     @Override
     void close();

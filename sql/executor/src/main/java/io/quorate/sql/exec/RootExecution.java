@@ -13,7 +13,7 @@ import io.quorate.sql.exec.runtime.Run;
 import io.quorate.sql.exec.scan.KeyRanges;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction.InternalView;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ final class RootExecution implements Execution {
     }
 
     @Override
-    public void lockThrough(Transaction.View view) {
+    public void lockThrough(InternalView view) {
         run.lockThrough(view);
     }
 

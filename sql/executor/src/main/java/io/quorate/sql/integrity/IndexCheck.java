@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a secondary index with its table. Every row's entries are looked up, and then the entries are
@@ -21,10 +22,10 @@ final class IndexCheck {
     private final TableRows rows;
     private final IndexDescriptor index;
     private final int[] positions;
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private long expectedEntries;
 
-    IndexCheck(CheckedRows table, IndexDescriptor index, Transaction transaction) {
+    IndexCheck(CheckedRows table, IndexDescriptor index, InternalTransaction transaction) {
         this.table = table;
         this.rows = table.rows();
         this.index = index;

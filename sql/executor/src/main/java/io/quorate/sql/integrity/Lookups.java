@@ -3,7 +3,7 @@ package io.quorate.sql.integrity;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.scan.KeyReader;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,7 +20,7 @@ final class Lookups {
     private final List<Lookup> pending = new ArrayList<>();
     private long bytes;
 
-    Lookups(Transaction transaction) {
+    Lookups(InternalTransaction transaction) {
         this.reader = new KeyReader(transaction);
     }
 

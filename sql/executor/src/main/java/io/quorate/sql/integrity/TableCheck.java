@@ -14,6 +14,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks tables at the read timestamp of a transaction, holding one page of rows and one batch of lookups.
 public final class TableCheck {
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final Schema schema;
     private final SessionFormat format;
 
@@ -30,7 +31,7 @@ public final class TableCheck {
 
     /// @param partitions gives those of a partitioned table
     public TableCheck(
-            Transaction transaction,
+            InternalTransaction transaction,
             Schema schema,
             SessionFormat format,
             Function<TableDescriptor, TableTree> partitions) {

@@ -169,10 +169,6 @@ public final class SqlArray implements ValueSize.Sized {
         return new SqlArray(elementType, newLengths, longer.lowerBounds, all);
     }
 
-    int[] lengths() {
-        return lengths;
-    }
-
     public int[] lowerBounds() {
         return lowerBounds;
     }

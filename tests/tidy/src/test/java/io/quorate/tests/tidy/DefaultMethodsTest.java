@@ -96,6 +96,7 @@ class DefaultMethodsTest {
                 method.getRawParameterTypes().stream()
                         .map(JavaClass::getName)
                         .toArray(String[]::new);
-        return type.tryGetMethod(method.getName(), parameters).isPresent();
+        return type.tryGetMethod(method.getName(), parameters).isPresent()
+                || type.getRawSuperclass().filter(base -> declares(base, method)).isPresent();
     }
 }

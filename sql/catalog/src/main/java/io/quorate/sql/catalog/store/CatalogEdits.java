@@ -6,7 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -67,7 +67,7 @@ public final class CatalogEdits {
     ///
     /// @param readAt when the previous version was the newest; the commit fails if it no longer is
     public void writeTo(
-            Transaction transaction, long version, Timestamp readAt, int clusterVersion) {
+            InternalTransaction transaction, long version, Timestamp readAt, int clusterVersion) {
         SortedMap<ByteSlice, Edit> rows = lastByKey();
         rows.forEach((key, edit) -> transaction.overwrite(key, edit.value(), readAt));
         transaction.overwrite(

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.codec.DatabaseCodec;
 import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class CatalogImage {
     private CatalogImage() {}
 
     /// Whether users have created nothing. The initial databases and the first superuser may have been altered.
-    public static boolean isEmpty(Transaction transaction) {
+    public static boolean isEmpty(InternalTransaction transaction) {
         Set<ByteSlice> builtIn = new TreeSet<>(Set.of(SUPERUSER_KEY));
         DatabaseDescriptor.INITIAL.forEach(
                 each -> builtIn.add(CatalogRow.DATABASES.key(each.oid())));
@@ -41,7 +42,7 @@ public final class CatalogImage {
 
     /// Closes all databases of an [empty][#isEmpty] catalog to new connections, or opens those that were open at first.
     public static void allowConnections(
-            CatalogStore store, Transaction transaction, boolean allowed) {
+            CatalogStore store, InternalTransaction transaction, boolean allowed) {
         Catalog catalog = store.load(transaction);
         for (DatabaseDescriptor initial : DatabaseDescriptor.INITIAL) {
             DatabaseDescriptor database = catalog.database(initial.oid());
@@ -64,7 +65,7 @@ public final class CatalogImage {
     /// Replaces the catalog by the rows of another cluster's, at a version above those of both. The first superuser keeps
     /// its password if it has one, so that a restore neither opens a cluster nor locks its operator out.
     public static void replace(
-            CatalogStore store, Transaction transaction, Map<ByteSlice, ByteSlice> rows) {
+            CatalogStore store, InternalTransaction transaction, Map<ByteSlice, ByteSlice> rows) {
         VersionRow source = VersionRow.decode(rows.get(CatalogStore.VERSION_KEY));
         long version = Math.max(store.version(transaction), source.schemaVersion());
         ByteSlice ownSuperuser = transaction.get(SUPERUSER_KEY);
@@ -98,7 +99,7 @@ public final class CatalogImage {
         return new KeyRange(CatalogStore.VERSION_KEY, CatalogStore.VERSION_KEY.successor());
     }
 
-    private static List<ByteSlice> objectKeys(Transaction transaction) {
+    private static List<ByteSlice> objectKeys(InternalTransaction transaction) {
         List<ByteSlice> keys = new ArrayList<>();
         try (Transaction.RowCursor rows = transaction.scan(ALL, false, 0)) {
             for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
@@ -118,7 +119,8 @@ public final class CatalogImage {
                 && !CatalogRow.CHANGES.has(key);
     }
 
-    private static void putVersion(Transaction transaction, long version, int clusterVersion) {
+    private static void putVersion(
+            InternalTransaction transaction, long version, int clusterVersion) {
         transaction.put(CatalogStore.VERSION_KEY, new VersionRow(version, clusterVersion).encode());
     }
 }

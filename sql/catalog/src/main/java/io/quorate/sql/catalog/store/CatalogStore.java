@@ -11,7 +11,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,13 +67,13 @@ public final class CatalogStore {
     }
 
     /// The version of the schema in the transaction's snapshot, which [#load] would read.
-    public long version(Transaction transaction) {
+    public long version(InternalTransaction transaction) {
         ByteSlice value = transaction.get(VERSION_KEY);
         return value == null ? 0 : version(value);
     }
 
     /// The cluster version of the last schema change in the transaction's snapshot; 0 before version 4.
-    public static int clusterVersion(Transaction transaction) {
+    public static int clusterVersion(InternalTransaction transaction) {
         return VersionRow.decode(transaction.get(VERSION_KEY)).clusterVersion();
     }
 
@@ -90,7 +91,7 @@ public final class CatalogStore {
     }
 
     /// The whole catalog in the transaction's snapshot.
-    public Catalog load(Transaction transaction) {
+    public Catalog load(InternalTransaction transaction) {
         return loadWhole(transaction, Catalog.initial(systemViews));
     }
 
@@ -111,7 +112,7 @@ public final class CatalogStore {
     /// Visits each table descriptor that was committed after `since` and up to `until`. Throws SNAPSHOT_TOO_OLD if
     /// garbage collection has passed `since`.
     public static void forEachTableVersion(
-            TransactionManager transactions,
+            NodeTransactions transactions,
             Timestamp since,
             Timestamp until,
             Consumer<TableDescriptor> visitor) {
@@ -135,7 +136,7 @@ public final class CatalogStore {
 
     /// @param similar whose descriptors serve where they are equal, so that readers of old versions do not each hold
     ///     a copy of the catalog
-    private Catalog loadWhole(Transaction transaction, Catalog similar) {
+    private Catalog loadWhole(InternalTransaction transaction, Catalog similar) {
         StoredCatalog objects = new StoredCatalog(Catalog.initial(systemViews), similar);
         long version = 0;
         for (KeyRange part : DESCRIPTORS) {
@@ -154,7 +155,7 @@ public final class CatalogStore {
 
     /// The catalog in the transaction's snapshot, read as what changed since a version that is known. The
     /// transaction has changed none of it.
-    public Catalog load(Transaction transaction, @Nullable Catalog known) {
+    public Catalog load(InternalTransaction transaction, @Nullable Catalog known) {
         if (known == null) {
             return load(transaction);
         }
@@ -169,9 +170,9 @@ public final class CatalogStore {
         return loadChanged(transaction, known, changed, version);
     }
 
-    /// As [#load(Transaction, Catalog)], for a caller that expects the version after the known one: its changed keys are
+    /// As [#load(InternalTransaction, Catalog)], for a caller that expects the version after the known one: its changed keys are
     /// read together with the version, which saves a round trip and a scan.
-    public Catalog loadNext(Transaction transaction, Catalog known) {
+    public Catalog loadNext(InternalTransaction transaction, Catalog known) {
         long next = known.version() + 1;
         ByteSlice changesKey = CatalogRow.CHANGES.key(next);
         Map<ByteSlice, ByteSlice> found = transaction.getAll(List.of(changesKey, VERSION_KEY));
@@ -184,7 +185,7 @@ public final class CatalogStore {
     }
 
     private static Catalog loadChanged(
-            Transaction transaction, Catalog known, Set<ByteSlice> changed, long version) {
+            InternalTransaction transaction, Catalog known, Set<ByteSlice> changed, long version) {
         StoredCatalog objects = new StoredCatalog(known, known);
         var values = transaction.getAll(List.copyOf(changed));
         changed.forEach(key -> objects.take(key, values.get(key)));
@@ -194,7 +195,7 @@ public final class CatalogStore {
     /// The keys that changed between two versions; null if not all of that is noted, as where the newer one
     /// comes first.
     private static @Nullable Set<ByteSlice> changed(
-            Transaction transaction, long from, long until) {
+            InternalTransaction transaction, long from, long until) {
         if (until < from) {
             return null;
         }

@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.codec.ObjectFormat;
 import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ public final class CatalogWriter {
     /// Removes a database with every row in its scope.
     ///
     /// @param reader sees the committed rows
-    public void remove(DatabaseDescriptor database, Transaction reader) {
+    public void remove(DatabaseDescriptor database, InternalTransaction reader) {
         long oid = database.oid();
         boolean isInitial = DatabaseDescriptor.INITIAL.stream().anyMatch(each -> each.oid() == oid);
         write(CatalogRow.DATABASES.key(oid), isInitial ? DatabaseCodec.write(null) : null);

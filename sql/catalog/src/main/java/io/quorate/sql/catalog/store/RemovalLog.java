@@ -15,8 +15,8 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The tables that schema changes have dropped, truncated, transformed or brought back. Each such change overwrites one
 /// key, so the log is that key's versions, and garbage collection trims it.
-public record RemovalLog(TransactionManager transactions, RegionClient regions) {
+public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
     static final ByteSlice KEY = ByteSlice.utf8("mi");
     private static final int FORM = 1;
     private static final long TIMEOUT_NANOS = 10_000_000_000L;
@@ -65,7 +65,8 @@ public record RemovalLog(TransactionManager transactions, RegionClient regions) 
     }
 
     /// @param readAt when the previous schema version was the newest
-    public static void append(Transaction transaction, List<Entry> entries, Timestamp readAt) {
+    public static void append(
+            InternalTransaction transaction, List<Entry> entries, Timestamp readAt) {
         ByteWriter out = new ByteWriter();
         out.putByte(FORM);
         out.putVarInt(entries.size());

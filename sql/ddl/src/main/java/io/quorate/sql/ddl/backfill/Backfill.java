@@ -24,6 +24,7 @@ import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -114,7 +115,7 @@ public final class Backfill {
     ///
     /// @param conversion makes the new row out of the old one
     void rewrite(
-            Transaction source,
+            InternalTransaction source,
             TableDescriptor before,
             TableDescriptor after,
             UnaryOperator<@Nullable Object[]> conversion) {
@@ -166,7 +167,7 @@ public final class Backfill {
 
     /// Hands each row of a table to `writer`, which adds to the load, and finishes that.
     private void copy(
-            Transaction source,
+            InternalTransaction source,
             TableDescriptor table,
             TableLoad load,
             BiConsumer<ByteSlice, @Nullable Object[]> writer) {

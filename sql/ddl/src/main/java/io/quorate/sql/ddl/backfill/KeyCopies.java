@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.row.Keys;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 
 /// Copies rows and index entries as bytes. They hold no ids of objects, so they are valid under any table's prefixes.
@@ -16,7 +17,7 @@ public final class KeyCopies {
 
     /// @param to has the indexes of `from` in the same order, under prefixes that no committed schema knows
     public static void copy(
-            Transaction source, TableDescriptor from, TableDescriptor to, KeySink target) {
+            InternalTransaction source, TableDescriptor from, TableDescriptor to, KeySink target) {
         List<ByteSlice> oldPrefixes = Keys.prefixesOf(from);
         List<ByteSlice> newPrefixes = Keys.prefixesOf(to);
         for (int i = 0; i < oldPrefixes.size(); i++) {
@@ -24,7 +25,8 @@ public final class KeyCopies {
         }
     }
 
-    private static void copy(Transaction source, ByteSlice from, ByteSlice to, KeySink target) {
+    private static void copy(
+            InternalTransaction source, ByteSlice from, ByteSlice to, KeySink target) {
         try (Transaction.RowCursor rows = source.scan(KeyRange.prefix(from), false, 0)) {
             for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
                 target.add(to.concat(row.key().slice(from.length())), row.value(), null);

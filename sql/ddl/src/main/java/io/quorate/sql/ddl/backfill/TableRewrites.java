@@ -9,7 +9,7 @@ import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,7 @@ public final class TableRewrites {
     ///
     /// @param using as for [#rewrite]
     public static void refill(
-            Transaction source,
+            InternalTransaction source,
             TableDescriptor older,
             TableDescriptor table,
             Map<Integer, Expression> using,
@@ -97,7 +97,7 @@ public final class TableRewrites {
     }
 
     private static void load(
-            Transaction source,
+            InternalTransaction source,
             TableDescriptor from,
             TableDescriptor to,
             Map<Integer, Expression> using,

@@ -15,7 +15,7 @@ import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.stored.BoundIds;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class TemplateCopy {
         SchemaObjects copies =
                 numbers.apply(objects, new BoundIds(template, numbers::id)::replaceIn);
         changes.changeIn(database.oid(), _ -> copies);
-        Transaction transaction = changes.transaction();
+        InternalTransaction transaction = changes.transaction();
         for (SequenceDescriptor sequence : objects.sequences().values()) {
             sequences.copyPosition(
                     sequence, copyOf(sequence.oid(), copies.sequences()), transaction);

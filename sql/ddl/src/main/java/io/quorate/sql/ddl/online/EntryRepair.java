@@ -7,7 +7,7 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +54,7 @@ final class EntryRepair {
     /// duplicate.
     boolean advance() {
         List<ByteSlice> batch = rowKeys.stream().limit(batchRows).toList();
-        Transaction transaction = schemas.beginOptimistic();
+        InternalTransaction transaction = schemas.beginOptimistic();
         try {
             transaction.setLockTimeout(LOCK_TIMEOUT_MILLIS);
             Map<ByteSlice, ByteSlice> stored = KeyReader.tryRead(transaction, batch);
@@ -105,7 +105,7 @@ final class EntryRepair {
     }
 
     /// Entries are never stale, so one that names another row proves a duplicate in this snapshot.
-    private void writeMissing(Transaction transaction, Map<ByteSlice, Wanted> wanted) {
+    private void writeMissing(InternalTransaction transaction, Map<ByteSlice, Wanted> wanted) {
         Map<ByteSlice, ByteSlice> present = transaction.getAll(List.copyOf(wanted.keySet()));
         wanted.forEach((key, each) -> {
             ByteSlice value = present.get(key);

@@ -17,7 +17,7 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.parse.ast.Statements;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -217,7 +217,7 @@ final class IndexJob {
 
     /// Null for a new index.
     private @Nullable IndexDescriptor replaced(TableDescriptor table) {
-        Transaction reader = schemas.begin(true);
+        InternalTransaction reader = schemas.begin(true);
         try {
             long oid = JobRecord.read(reader, indexOid).replaces();
             return oid == 0 ? null : table.index(oid);
@@ -287,7 +287,7 @@ final class IndexJob {
 
     /// Also those of builds that other schema changes ended. What is missed now goes with the next job.
     private void deleteRecords() {
-        Transaction transaction = schemas.beginOptimistic();
+        InternalTransaction transaction = schemas.beginOptimistic();
         try {
             Set<Long> building = new TreeSet<>();
             for (TableDescriptor table : schemas.catalogAt(transaction).tables()) {

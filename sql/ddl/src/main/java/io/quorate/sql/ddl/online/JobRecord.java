@@ -7,6 +7,7 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -24,7 +25,7 @@ record JobRecord(long replaces, ByteSlice nextKey, long rowsDone) {
     }
 
     /// A build without a record starts from the first row.
-    static JobRecord read(Transaction transaction, long index) {
+    static JobRecord read(InternalTransaction transaction, long index) {
         ByteSlice value = transaction.get(key(index));
         if (value == null) {
             return begun(0);
@@ -39,7 +40,7 @@ record JobRecord(long replaces, ByteSlice nextKey, long rowsDone) {
         return record;
     }
 
-    void write(Transaction transaction, long index) {
+    void write(InternalTransaction transaction, long index) {
         ByteWriter out = new ByteWriter();
         out.putByte(FORM);
         out.putVarLong(replaces);
@@ -49,7 +50,7 @@ record JobRecord(long replaces, ByteSlice nextKey, long rowsDone) {
     }
 
     /// Deletes the records of the indexes that are not being built.
-    static void deleteUnless(Transaction transaction, LongPredicate isBeingBuilt) {
+    static void deleteUnless(InternalTransaction transaction, LongPredicate isBeingBuilt) {
         List<ByteSlice> keys = new ArrayList<>();
         try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(PREFIX), false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {

@@ -16,6 +16,7 @@ import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +117,7 @@ final class OnlineBackfill implements AutoCloseable {
 
     private final class Batch {
         /// Runs until the entries are loaded, so that garbage collection keeps the writers' deletions.
-        private final Transaction snapshot = schemas.beginOptimistic();
+        private final InternalTransaction snapshot = schemas.beginOptimistic();
 
         private final EntrySorter entries = new EntrySorter(session.workspace());
         private final LoadPage.Builder page = new LoadPage.Builder();
@@ -183,7 +184,7 @@ final class OnlineBackfill implements AutoCloseable {
 
         /// Leaves the record alone if another node that runs the same job has changed it.
         void checkpoint() {
-            Transaction transaction = schemas.beginOptimistic();
+            InternalTransaction transaction = schemas.beginOptimistic();
             try {
                 if (JobRecord.read(transaction, indexOid).equals(begun)) {
                     reached.write(transaction, indexOid);

@@ -26,7 +26,7 @@ import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -131,7 +131,7 @@ public final class Flashback {
 
     /// The transaction goes on to read the table's storage, so it must see the last writes there.
     private void requireSnapshotAfter(Timestamp dropped) {
-        Transaction transaction = changes.transaction();
+        InternalTransaction transaction = changes.transaction();
         if (!changes.keepsSnapshot()) {
             transaction.beginStatement();
         } else if (transaction.readTimestamp().isBefore(dropped)) {
@@ -290,10 +290,10 @@ public final class Flashback {
 
     /// Copies the keys of a past snapshot into new storage.
     private final class Copies implements TableRestore.Rows {
-        private final Transaction reader;
+        private final InternalTransaction reader;
         private final KeySink sink = changes.newSink(session.workspace());
 
-        Copies(Transaction reader) {
+        Copies(InternalTransaction reader) {
             this.reader = reader;
         }
 

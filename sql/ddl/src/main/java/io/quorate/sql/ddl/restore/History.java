@@ -13,9 +13,9 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster's past, as far as garbage collection has left it.
 public record History(
-        TransactionManager transactions,
+        NodeTransactions transactions,
         RegionClient regions,
         SchemaManager schemas,
         ClusterMeta meta) {
@@ -34,7 +34,8 @@ public record History(
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
     /// A database at one timestamp. Its reader holds garbage collection back until it is closed.
-    record Snapshot(History history, Transaction reader, Schema schema) implements AutoCloseable {
+    record Snapshot(History history, InternalTransaction reader, Schema schema)
+            implements AutoCloseable {
         RestoreSource source() {
             return new RestoreSource(schema, history, reader::get);
         }
@@ -51,7 +52,7 @@ public record History(
     record Drop(long table, RemovalLog.Commit commit, Set<Long> tables, Set<Long> untouched) {}
 
     Snapshot open(Timestamp at, long database) {
-        Transaction reader = transactions.beginAt(READER, at);
+        InternalTransaction reader = transactions.beginAt(READER, at);
         boolean isOpen = false;
         try {
             Snapshot snapshot =
@@ -135,7 +136,7 @@ public record History(
 
     /// Whether garbage collection has left alone the storage that lost its name at this timestamp.
     boolean keepsStorageDroppedAt(Timestamp dropped) {
-        Transaction reader = schemas.begin(true);
+        InternalTransaction reader = schemas.begin(true);
         try {
             return !DestroyedStorage.read(reader).isAfter(dropped);
         } finally {
@@ -145,7 +146,7 @@ public record History(
 
     /// Where a sequence stands now, with what its owner has logged ahead.
     SequencePosition storedPositionOf(SequenceDescriptor sequence) {
-        Transaction reader = schemas.begin(true);
+        InternalTransaction reader = schemas.begin(true);
         try {
             return CounterStore.positionIn(reader::get, sequence);
         } finally {

@@ -9,7 +9,7 @@ import io.quorate.sql.catalog.store.CatalogEdits;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.CatalogWriter;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +123,7 @@ public final class CatalogOverlay {
     /// Writes the changes as the version after the base, and returns that version.
     ///
     /// @param readAt when the base was the newest version
-    Catalog writeTo(Transaction transaction, Timestamp readAt, int clusterVersion) {
+    Catalog writeTo(InternalTransaction transaction, Timestamp readAt, int clusterVersion) {
         edits.writeTo(transaction, base.version() + 1, readAt, clusterVersion);
         return working.withVersion(base.version() + 1);
     }

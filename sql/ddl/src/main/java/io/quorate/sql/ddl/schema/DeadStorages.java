@@ -13,6 +13,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +53,7 @@ public final class DeadStorages implements Graveyard {
 
     @Override
     public List<KeyRange> deadSince(Timestamp safePoint) {
-        Transaction transaction = schemas.begin(true);
+        InternalTransaction transaction = schemas.begin(true);
         try {
             Timestamp now = transaction.readTimestamp();
             Set<ByteSlice> unknown = prefixes(transaction);
@@ -108,12 +109,12 @@ public final class DeadStorages implements Graveyard {
     }
 
     /// Fails if a schema change has adopted storage since the reader's snapshot.
-    private void recordDecision(Timestamp safePoint, Transaction reader) {
+    private void recordDecision(Timestamp safePoint, InternalTransaction reader) {
         if (!ClusterFeature.DESTROYED_STORAGE.isActive(schemas.env())
                 || !safePoint.isAfter(DestroyedStorage.read(reader))) {
             return;
         }
-        Transaction writer = schemas.beginOptimistic();
+        InternalTransaction writer = schemas.beginOptimistic();
         try {
             DestroyedStorage.write(writer, safePoint, reader.readTimestamp());
             writer.commit(Timestamp.MAX);
@@ -134,7 +135,7 @@ public final class DeadStorages implements Graveyard {
     }
 
     /// The prefixes under which there are rows: a look at the first key behind each.
-    private static Set<ByteSlice> prefixes(Transaction transaction) {
+    private static Set<ByteSlice> prefixes(InternalTransaction transaction) {
         Set<ByteSlice> found = new TreeSet<>();
         ByteSlice from = ROWS.start();
         while (from != null) {

@@ -27,9 +27,9 @@ import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.PageLoader;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class SchemaManager {
             new Service<>("schema-changed-delegating", new LongCodec(), new BooleanCodec());
 
     private final Env env;
-    private final TransactionManager transactions;
+    private final NodeTransactions transactions;
     private final TimestampOracle oracle;
     private final ClusterMeta meta;
     private final CatalogStore store;
@@ -76,7 +76,7 @@ public final class SchemaManager {
     /// @param backgroundLocks opens the locks of a task that has no session
     public SchemaManager(
             Env env,
-            TransactionManager transactions,
+            NodeTransactions transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
             CatalogStore store,
@@ -136,7 +136,7 @@ public final class SchemaManager {
     }
 
     /// The catalog in a transaction's snapshot.
-    public Catalog catalogAt(Transaction transaction) {
+    public Catalog catalogAt(InternalTransaction transaction) {
         return catalogAt(transaction, leases.current());
     }
 
@@ -145,8 +145,8 @@ public final class SchemaManager {
         return catalogAt(readAt(snapshot));
     }
 
-    /// As [TransactionManager#readAt].
-    public Transaction readAt(Timestamp snapshot) {
+    /// As [NodeTransactions#readAt].
+    public InternalTransaction readAt(Timestamp snapshot) {
         return transactions.readAt(snapshot);
     }
 
@@ -156,7 +156,7 @@ public final class SchemaManager {
     }
 
     /// @param known an earlier version, so that only the differences are read
-    public Catalog catalogAt(Transaction transaction, @Nullable Catalog known) {
+    public Catalog catalogAt(InternalTransaction transaction, @Nullable Catalog known) {
         Catalog loaded = store.load(transaction, known);
         if (installIfNewer(loaded)) {
             leases.transferOld();
@@ -324,7 +324,7 @@ public final class SchemaManager {
     private boolean load(long version) {
         try {
             if (catalog().version() < version) {
-                Transaction transaction = begin(true);
+                InternalTransaction transaction = begin(true);
                 try {
                     installIfNewer(store.loadNext(transaction, catalog()));
                 } finally {
@@ -347,7 +347,7 @@ public final class SchemaManager {
     }
 
     /// A transaction that takes no locks before its commit.
-    public Transaction beginOptimistic() {
+    public InternalTransaction beginOptimistic() {
         return transactions.begin(
                 new TransactionOptions(
                         Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0));
@@ -363,7 +363,7 @@ public final class SchemaManager {
     }
 
     /// A transaction of the catalog's own.
-    public Transaction begin(boolean readOnly) {
+    public InternalTransaction begin(boolean readOnly) {
 
         return transactions.begin(
                 new TransactionOptions(
@@ -372,7 +372,7 @@ public final class SchemaManager {
 
     /// Reads and installs the newest catalog.
     public Catalog reload() {
-        Transaction transaction = begin(true);
+        InternalTransaction transaction = begin(true);
         try {
             return catalogAt(transaction);
         } finally {

@@ -10,7 +10,7 @@ import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -92,7 +92,7 @@ public final class SchemaPublisher {
 
     private Catalog commit(Consumer<CatalogOverlay> change) {
         lockVersion();
-        Transaction transaction = manager.beginOptimistic();
+        InternalTransaction transaction = manager.beginOptimistic();
         try {
             CatalogOverlay overlay =
                     new CatalogOverlay(manager.store(), manager.catalogAt(transaction));

@@ -40,7 +40,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -69,7 +69,7 @@ public final class SchemaTransaction {
     private final SchemaManager manager;
     private final SchemaPublisher publisher;
     private final SessionLocks locks;
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final boolean keepsSnapshot;
     private final TemporaryObjects temporary;
     private final Supplier<@Nullable SchemaPin> writes;
@@ -115,7 +115,7 @@ public final class SchemaTransaction {
     public SchemaTransaction(
             SchemaManager manager,
             SchemaPublisher publisher,
-            Transaction transaction,
+            InternalTransaction transaction,
             Isolation isolation,
             TemporaryObjects temporary,
             Supplier<@Nullable SchemaPin> writes,
@@ -175,7 +175,7 @@ public final class SchemaTransaction {
         return manager.newId();
     }
 
-    public Transaction transaction() {
+    public InternalTransaction transaction() {
         return transaction;
     }
 
@@ -594,7 +594,7 @@ public final class SchemaTransaction {
             return;
         }
         requireInSnapshot(table);
-        Transaction now = manager.begin(true);
+        InternalTransaction now = manager.begin(true);
         try {
             SnapshotCheck.requireSameRows(table, manager.readAt(snapshot), now);
         } finally {
@@ -725,7 +725,7 @@ public final class SchemaTransaction {
                 .sequences()
                 .values()
                 .forEach(each -> oldCounters.put(each.counter(), each.oid()));
-        Transaction reader = manager.begin(true);
+        InternalTransaction reader = manager.begin(true);
         try {
             overlay.changeDatabases(
                     out -> out.remove(database, reader), catalog().withoutDatabase(oid));
@@ -785,7 +785,7 @@ public final class SchemaTransaction {
             return;
         }
         publisher.lockVersion();
-        Transaction reader = manager.begin(true);
+        InternalTransaction reader = manager.begin(true);
         try {
             follow(manager.catalogAt(reader));
             requireValid();

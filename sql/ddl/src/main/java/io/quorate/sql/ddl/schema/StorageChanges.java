@@ -11,7 +11,7 @@ import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -84,7 +84,11 @@ public final class StorageChanges {
 
     /// @param reader sees `before` as the newest version
     void beforeCommit(
-            Catalog before, Catalog after, Transaction transaction, Transaction reader, Env env) {
+            Catalog before,
+            Catalog after,
+            InternalTransaction transaction,
+            InternalTransaction reader,
+            Env env) {
         Timestamp readAt = reader.readTimestamp();
         if (adoptedSince != null) {
             Timestamp destroyed = DestroyedStorage.read(reader);
@@ -126,7 +130,7 @@ public final class StorageChanges {
     }
 
     private RemovalLog.@Nullable Kind kindOf(
-            TableDescriptor old, @Nullable TableDescriptor now, Transaction transaction) {
+            TableDescriptor old, @Nullable TableDescriptor now, InternalTransaction transaction) {
         if (now == null) {
             return Keys.ofTable(old).stream().anyMatch(transaction::hasTouched)
                     ? RemovalLog.Kind.DROPPED_AFTER_WRITES

@@ -16,7 +16,7 @@ import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +80,7 @@ public final class StatisticsKeeper {
     public void analyze(
             TableDescriptor table,
             Set<Integer> columnIds,
-            @Nullable Transaction reader,
+            @Nullable InternalTransaction reader,
             SchemaPublisher publisher) {
         changed.remove(table.oid());
         TableStatistics found = reader == null ? lookAt(table) : lookAt(table, reader);
@@ -99,7 +99,7 @@ public final class StatisticsKeeper {
     }
 
     private TableStatistics lookAt(TableDescriptor table) {
-        Transaction transaction = schemas.begin(true);
+        InternalTransaction transaction = schemas.begin(true);
         try {
             transaction.beginStatement();
             return lookAt(table, transaction);
@@ -108,7 +108,7 @@ public final class StatisticsKeeper {
         }
     }
 
-    private TableStatistics lookAt(TableDescriptor table, Transaction reader) {
+    private TableStatistics lookAt(TableDescriptor table, InternalTransaction reader) {
         Catalog catalog = schemas.catalog();
         Schema schema = catalog.schema(catalog.databaseOfTable(table.oid(), Catalog.SHARED));
         return TableAnalysis.of(env, table, () -> hiddenColumns(table, schema), reader);

@@ -35,6 +35,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.Piece;
 import io.quorate.txn.api.Transaction.Program;
 import io.quorate.txn.api.Transaction.ProgramCursor;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -132,13 +133,13 @@ final class TableAnalysis {
             Env env,
             TableDescriptor table,
             Supplier<List<Assignment>> hidden,
-            Transaction transaction) {
+            InternalTransaction transaction) {
         TableAnalysis analysis = new TableAnalysis(env, table);
         analysis.read(transaction);
         return analysis.result(hidden);
     }
 
-    private void read(Transaction transaction) {
+    private void read(InternalTransaction transaction) {
         KeyRange range = Keys.ofIndex(table, table.primary());
         ProgramCursor pieces =
                 fragment.keyTypes().stream().allMatch(Pushdown::isPortable)
@@ -170,7 +171,7 @@ final class TableAnalysis {
     }
 
     /// Rows that the regions do not know, or know no program for.
-    private void readHere(KeyRange range, Transaction transaction) {
+    private void readHere(KeyRange range, InternalTransaction transaction) {
         SampleRun run = new SampleRun(fragment);
         long rows = 0;
         try (Transaction.RowCursor cursor = transaction.scan(range, false, PAGE_ROWS)) {

@@ -31,6 +31,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -245,7 +246,7 @@ public final class TableChanges {
     }
 
     private static @Nullable Object @Nullable [] firstRow(
-            TableDescriptor table, Transaction transaction) {
+            TableDescriptor table, InternalTransaction transaction) {
         try (Transaction.RowCursor cursor =
                 transaction.scan(Keys.ofIndex(table, table.primary()), false, 1)) {
             KeyValue row = cursor.next();

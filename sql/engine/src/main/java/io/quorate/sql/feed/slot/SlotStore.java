@@ -11,8 +11,9 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of the cluster's replication slots. Each call is a transaction of its own, and may be repeated.
-public record SlotStore(TransactionManager transactions) {
+public record SlotStore(NodeTransactions transactions) {
     public static final int SLOTS_MAX = 64;
 
     private static final ByteSlice PREFIX = ByteSlice.utf8("f");
@@ -120,7 +121,7 @@ public record SlotStore(TransactionManager transactions) {
                 ErrorCode.DUPLICATE_OBJECT, "replication slot \"" + name + "\" already exists");
     }
 
-    private static List<Slot> all(Transaction transaction) {
+    private static List<Slot> all(InternalTransaction transaction) {
         List<Slot> slots = new ArrayList<>();
         try (Transaction.RowCursor rows = transaction.scan(ROWS, false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
@@ -130,7 +131,7 @@ public record SlotStore(TransactionManager transactions) {
         return slots;
     }
 
-    private static @Nullable Slot read(Transaction transaction, String name) {
+    private static @Nullable Slot read(InternalTransaction transaction, String name) {
         ByteSlice value = transaction.get(key(name));
         return value == null ? null : Slot.decode(value);
     }
@@ -139,9 +140,9 @@ public record SlotStore(TransactionManager transactions) {
         return PREFIX.concat(ByteSlice.utf8(name));
     }
 
-    private <T> T call(Function<Transaction, T> body) {
+    private <T> T call(Function<InternalTransaction, T> body) {
         for (int tries = 1; ; tries++) {
-            Transaction transaction = transactions.begin(OPTIONS);
+            InternalTransaction transaction = transactions.begin(OPTIONS);
             try {
                 T result = body.apply(transaction);
                 if (transaction.hasWrites()) {

@@ -61,8 +61,7 @@ import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.NestingTransaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,7 +119,7 @@ final class Body implements BodyRunner {
     // For simple expressions.
     private @Nullable CallContext calls;
     private long callsVersion;
-    private @Nullable Transaction callsTransaction;
+    private @Nullable InternalTransaction callsTransaction;
 
     private record DomainKey(String schema, String name, SqlType base) {}
 
@@ -380,7 +379,7 @@ final class Body implements BodyRunner {
     }
 
     private CallContext calls(long version) {
-        Transaction transaction = transactions.current();
+        InternalTransaction transaction = transactions.current();
         if (calls != null && callsVersion == version && callsTransaction == transaction) {
             return calls;
         }
@@ -738,10 +737,8 @@ final class Body implements BodyRunner {
         Cancellation.step();
         suspendCaller();
         int index = transactions.savepointCount();
-        int earlier =
-                transactions.current() instanceof NestingTransaction open
-                        ? open.savepointCount()
-                        : 0;
+        InternalTransaction before = transactions.current();
+        int earlier = before == null ? 0 : before.savepointCount();
         int enclosing = subtransactions;
         // No client can name it.
         transactions.savepoint("");
@@ -764,7 +761,8 @@ final class Body implements BodyRunner {
         } finally {
             subtransactions = enclosing;
             transactions.release(index);
-            if (transactions.current() instanceof NestingTransaction open) {
+            InternalTransaction open = transactions.current();
+            if (open != null) {
                 open.keepSavepoints(earlier);
             }
             bodies.noteChange();

@@ -24,7 +24,6 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.txn.internal.BlindInserts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -119,9 +118,7 @@ final class CopyIn implements CopyInSink {
     }
 
     private static ExecutionContext begin(StatementContext statement, @Nullable Object[] values) {
-        if (statement.transaction() instanceof BlindInserts inserts) {
-            inserts.beginBlindInserts();
-        }
+        statement.transaction().constraints().beginBlindInserts();
         return statement.execution(values);
     }
 

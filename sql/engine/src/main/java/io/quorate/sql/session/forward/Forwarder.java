@@ -33,7 +33,7 @@ import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.transaction.TransactionState;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -234,7 +234,7 @@ public final class Forwarder implements TransactionListener {
         if (plan.forwardability().nested().ranStatements()) {
             return false;
         }
-        Transaction open = transactions.current();
+        InternalTransaction open = transactions.current();
         boolean hasStarted = open != null && open.startedAt() != null;
         if (plan.isPointQuery() && !plan.physical().writes()) {
             return transactions.mayReadNewest() ? leases.wasConfirmedLately() : hasStarted;

@@ -23,7 +23,7 @@ import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.type.SessionFormat;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Fork;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -67,7 +67,7 @@ final class LeafForwarder {
     List<ForwardedResult> runOn(
             NodeId target, Batch batch, Schema schema, PlanReport.@Nullable Format explain) {
         List<Candidate> statements = batch.statements();
-        Transaction root = transactions.forLeaves(schema);
+        InternalTransaction root = transactions.forLeaves(schema);
         try (Fork fork = node.leaves().fork(root, rangesOf(statements, schema), false)) {
             ForwardRequest request =
                     requests.of(
@@ -115,7 +115,7 @@ final class LeafForwarder {
     }
 
     /// Whether the leaf may take locks under the root's start, which only the root can release.
-    private static boolean sharesLocks(Transaction root, List<Candidate> statements) {
+    private static boolean sharesLocks(InternalTransaction root, List<Candidate> statements) {
         return root.startedAt() != null
                 && !root.isOptimistic()
                 && statements.stream().anyMatch(Candidate::writes);

@@ -26,7 +26,7 @@ import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,7 +73,7 @@ public final class SessionSlots implements AutoCloseable {
                             "output plugin \"" + plugin + "\" is not supported")
                     .withHint("Use pgoutput.");
         }
-        Transaction running = session.transactions().current();
+        InternalTransaction running = session.transactions().current();
         if ((running != null && running.hasWrites()) || session.transactions().changesSchema()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,

@@ -10,7 +10,6 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.transaction.SchemaGuard;
 import io.quorate.sql.session.transaction.TransactionState;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +27,17 @@ final class Admission {
     /// Gives a statement its transaction.
     interface TransactionSource {
         /// Begins a statement there, with a snapshot that is not older than the schema.
-        Transaction open(Schema schema, CompiledPlan plan);
+        InternalTransaction open(Schema schema, CompiledPlan plan);
 
         /// The plan was not valid at that snapshot, and [#open] follows again.
         void refused();
     }
 
     record Admitted(
-            Schema schema, CompiledPlan plan, Transaction transaction, boolean canRestart) {}
+            Schema schema,
+            CompiledPlan plan,
+            InternalTransaction transaction,
+            boolean canRestart) {}
 
     Admission(TransactionState transactions) {
         this.transactions = transactions;
@@ -47,7 +49,7 @@ final class Admission {
     TransactionSource inSession() {
         return new TransactionSource() {
             @Override
-            public Transaction open(Schema schema, CompiledPlan plan) {
+            public InternalTransaction open(Schema schema, CompiledPlan plan) {
                 return transactions.forStatement(schema);
             }
 
@@ -65,11 +67,9 @@ final class Admission {
         for (boolean isFirstTry = isFirstRun; ; isFirstTry = false) {
             Schema schema = lockTables(statement);
             CompiledPlan plan = statement.planFor(schema);
-            Transaction transaction = source.open(schema, plan);
+            InternalTransaction transaction = source.open(schema, plan);
             if (guard.admit(schema, plan, transaction, isFirstTry)) {
-                if (transaction instanceof InternalTransaction checked) {
-                    checked.setPlanCheck(() -> guard.admit(schema, plan, transaction, false));
-                }
+                transaction.setPlanCheck(() -> guard.admit(schema, plan, transaction, false));
                 return new Admitted(schema, plan, transaction, statement.canRestart());
             }
             if (transactions.schema() == schema && guard.mustAdvance(schema, plan)) {

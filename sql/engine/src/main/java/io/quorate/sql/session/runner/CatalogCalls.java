@@ -13,7 +13,7 @@ import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,10 @@ public final class CatalogCalls {
     }
 
     @Nullable Object call(
-            String function, @Nullable Object[] arguments, Schema schema, Transaction transaction) {
+            String function,
+            @Nullable Object[] arguments,
+            Schema schema,
+            InternalTransaction transaction) {
         InetSocketAddress peer = session.login().client().address();
         return switch (function) {
             case "quorate_txn_status" -> outcomeOf(String.valueOf(arguments[0]));
@@ -82,7 +85,7 @@ public final class CatalogCalls {
                 .call(function, arguments, schema, searchPath, session.format());
     }
 
-    private String exportSnapshot(Schema schema, Transaction transaction) {
+    private String exportSnapshot(Schema schema, InternalTransaction transaction) {
         if (session.transactions().savepointCount() > 0) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,

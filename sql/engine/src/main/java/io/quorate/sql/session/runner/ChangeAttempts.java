@@ -13,8 +13,7 @@ import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.session.runner.Admission.Admitted;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.InsertChecks;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -104,9 +103,8 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                                 // PostgreSQL meets a duplicate before it looks at the next row, or
                                 // at a foreign key.
                                 if (ROW_ERRORS.stream().anyMatch(error.sqlState()::startsWith)
-                                        && error.code() != ErrorCode.UNIQUE_VIOLATION
-                                        && context.transaction() instanceof InsertChecks inserts) {
-                                    inserts.checkInserts();
+                                        && error.code() != ErrorCode.UNIQUE_VIOLATION) {
+                                    context.transaction().checkInserts();
                                 }
                                 throw error;
                             }
@@ -147,7 +145,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                     .noteNeedsSessionTransaction();
             return true;
         }
-        Transaction transaction = transactions.current();
+        InternalTransaction transaction = transactions.current();
         boolean isOptimistic = transaction != null && transaction.isOptimistic();
         if (error.code() == ErrorCode.NEWER_ROW
                 && !(standsAlone && (isOptimistic || isCommitting))) {
@@ -176,7 +174,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     }
 
     @Override
-    public Transaction open(Schema schema, CompiledPlan plan) {
+    public InternalTransaction open(Schema schema, CompiledPlan plan) {
         if (!standsAlone || restarts > 0) {
             return transactions.forStatement(schema);
         }
@@ -185,7 +183,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                         && !plan.physical().access().locksRows()
                         && !plan.contention().claimLockingRun()
                         && runner.allows(Shortcut.OPTIMISTIC_FIRST);
-        Transaction transaction =
+        InternalTransaction transaction =
                 transactions.beginAlone(
                         isOptimistic ? LockMode.OPTIMISTIC : transactions.lockMode());
         // Every commit needs this timestamp. Drawn now, it also confirms the schema lease.

@@ -3,7 +3,7 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.exec.Execution;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction.InternalView;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class FinishedQuery implements Execution {
     }
 
     @Override
-    public void lockThrough(Transaction.View view) {
+    public void lockThrough(InternalView view) {
         throw Check.unreachable("its rows are locked");
     }
 

@@ -15,7 +15,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.session.transaction.SchemaGuard;
 import io.quorate.sql.session.transaction.TransactionState;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -96,7 +96,7 @@ final class RunLocks implements OnDemandLocks {
         }
         long waits = transactions.locks().waits();
         admit(table, wanted, tables);
-        Transaction running = transactions.current();
+        InternalTransaction running = transactions.current();
         if (transactions.locks().waits() != waits && running != null && running.isOptimistic()) {
             // Its check takes no row lock, and so would miss what the table's holder has committed.
             throw outdated(table);

@@ -12,7 +12,7 @@ import io.quorate.sql.sequence.SequenceCache.Values;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SqlType;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -160,13 +160,13 @@ public final class SessionSequences {
         expectedType = type;
     }
 
-    long next(Schema schema, long oid, Transaction transaction) {
+    long next(Schema schema, long oid, InternalTransaction transaction) {
         requireEither(Right.USAGE, Right.UPDATE, find(schema, oid));
         return nextIdentity(schema, oid, transaction);
     }
 
     /// Needs no privilege.
-    long nextIdentity(Schema schema, long oid, Transaction transaction) {
+    long nextIdentity(Schema schema, long oid, InternalTransaction transaction) {
         SequenceDescriptor sequence = find(schema, oid);
         requireWritable("nextval()", sequence);
         if (!mayDraw && !cache.has(sequence)) {

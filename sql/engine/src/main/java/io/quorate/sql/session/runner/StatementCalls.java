@@ -27,7 +27,7 @@ import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 record StatementCalls(
         SessionFunctions functions,
         Schema schema,
-        Transaction transaction,
+        InternalTransaction transaction,
         StatementContext context)
         implements CallContext, CatalogLookup, RoutineHost, TriggerHost {
     /// Some thirty years.

@@ -14,8 +14,8 @@ import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.transaction.TransactionState;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.internal.NestingTransaction;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.InternalTransaction.Nesting;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ public final class StatementContext implements AutoCloseable {
     private final Schema schema;
 
     /// Null for a utility statement, which reads and writes only through its children.
-    private final @Nullable Transaction transaction;
+    private final @Nullable InternalTransaction transaction;
 
     private final Workspaces workspaces;
     private @Nullable Workspace ownWorkspace;
@@ -47,7 +47,7 @@ public final class StatementContext implements AutoCloseable {
             Workspaces workspaces,
             @Nullable StatementContext parent,
             Schema schema,
-            @Nullable Transaction transaction) {
+            @Nullable InternalTransaction transaction) {
         this.functions = functions;
         this.workspaces = workspaces;
         this.parent = parent;
@@ -66,7 +66,7 @@ public final class StatementContext implements AutoCloseable {
         return isNew;
     }
 
-    public Transaction transaction() {
+    public InternalTransaction transaction() {
         return Check.present(transaction, "the statement reads or writes");
     }
 
@@ -124,7 +124,7 @@ public final class StatementContext implements AutoCloseable {
     }
 
     /// A context for a routine's expressions, which read no table. It begins no statement.
-    public StatementContext forExpressions(Schema current, Transaction running) {
+    public StatementContext forExpressions(Schema current, InternalTransaction running) {
         return new StatementContext(functions, workspaces, this, current, running);
     }
 
@@ -155,13 +155,13 @@ public final class StatementContext implements AutoCloseable {
     public Runnable suspend(boolean sharesView) {
         hidesNestedWrites = plan != null && parent == null;
         Runnable resume =
-                ((NestingTransaction) transaction())
+                transaction()
                         .suspendStatement(
                                 sharesView
-                                        ? NestingTransaction.Nesting.SAME_VIEW
+                                        ? Nesting.SAME_VIEW
                                         : hidesNestedWrites
-                                                ? NestingTransaction.Nesting.OWN_VIEWS_HIDDEN
-                                                : NestingTransaction.Nesting.OWN_VIEWS);
+                                                ? Nesting.OWN_VIEWS_HIDDEN
+                                                : Nesting.OWN_VIEWS);
         Runnable leave =
                 functions
                         .session()
@@ -179,7 +179,7 @@ public final class StatementContext implements AutoCloseable {
         if (hidesNestedWrites
                 && functions.session().transactions().level()
                         != TransactionState.Level.READING_ROUTINE) {
-            NestingTransaction.showNestedWrites(transaction());
+            transaction().showNestedWrites();
         }
         workspaces.close(ownWorkspace);
         ownWorkspace = null;

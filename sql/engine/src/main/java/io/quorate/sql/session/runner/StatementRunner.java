@@ -25,9 +25,8 @@ import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.session.transaction.UndoLog;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.LockChecks;
+import io.quorate.txn.internal.InternalTransaction.InternalView;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -134,7 +133,7 @@ public final class StatementRunner {
     private @Nullable StatementResult openQuery(RowStatement statement, boolean inParts) {
         Admitted admitted = admit(statement, inSession, true);
         CompiledPlan plan = admitted.plan();
-        Transaction.View view = inParts && plan.canStream() ? viewOf(admitted) : null;
+        InternalView view = inParts && plan.canStream() ? viewOf(admitted) : null;
         if (view == null && plan.physical().writes()) {
             return null;
         }
@@ -146,14 +145,12 @@ public final class StatementRunner {
     }
 
     /// The view of a cursor, which cannot be planned again.
-    private Transaction.@Nullable View viewOf(Admitted admitted) {
-        Transaction transaction = admitted.transaction();
-        if (transaction instanceof InternalTransaction checked) {
-            checked.setPlanCheck(() ->
-                    transactions
-                            .guard()
-                            .isStillReadable(admitted.schema(), admitted.plan(), transaction));
-        }
+    private @Nullable InternalView viewOf(Admitted admitted) {
+        InternalTransaction transaction = admitted.transaction();
+        transaction.setPlanCheck(() ->
+                transactions
+                        .guard()
+                        .isStillReadable(admitted.schema(), admitted.plan(), transaction));
         return transaction.view();
     }
 
@@ -169,7 +166,7 @@ public final class StatementRunner {
         if (admitted == null || !plan.isPointQuery()) {
             return null;
         }
-        Transaction transaction = transactions.forStatement(schema);
+        InternalTransaction transaction = transactions.forStatement(schema);
         changedTables = List.of();
         StatementResult.Query query =
                 start(statement, new Admitted(schema, plan, transaction, true), null);
@@ -189,7 +186,7 @@ public final class StatementRunner {
     }
 
     private StatementResult.Query start(
-            RowStatement statement, Admitted admitted, Transaction.@Nullable View view) {
+            RowStatement statement, Admitted admitted, @Nullable InternalView view) {
         StatementContext context = contextOf(admitted, null);
         try {
             return new StatementResult.Query(
@@ -309,11 +306,12 @@ public final class StatementRunner {
     /// client then gets 40001, which it retries. After a savepoint this is left to the commit: the transaction may go on,
     /// and would check all its locks for each violation.
     private QuorateException unlessLockLost(QuorateException error) {
+        InternalTransaction open = transactions.current();
         if (error.sqlState().startsWith("23")
                 && transactions.savepointCount() == 0
-                && transactions.current() instanceof LockChecks locks) {
+                && open != null) {
             try {
-                locks.checkLocks();
+                open.checkLocks();
             } catch (QuorateException lost) {
                 return lost;
             }
@@ -333,7 +331,7 @@ public final class StatementRunner {
         Admission.TransactionSource ownTransaction =
                 new Admission.TransactionSource() {
                     @Override
-                    public Transaction open(Schema schema, CompiledPlan plan) {
+                    public InternalTransaction open(Schema schema, CompiledPlan plan) {
                         return plan.triggers().exist()
                                 ? transactions.forStatement(schema)
                                 : transactions.beginLoad(schema, plan.physical().changedTables());
@@ -360,7 +358,7 @@ public final class StatementRunner {
             Admission.TransactionSource ownTransaction =
                     new Admission.TransactionSource() {
                         @Override
-                        public Transaction open(Schema schema, CompiledPlan plan) {
+                        public InternalTransaction open(Schema schema, CompiledPlan plan) {
                             return transactions.beginAlone(transactions.lockMode());
                         }
 

@@ -21,14 +21,14 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.tso.api.ClusterMeta;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.NodeTransactions;
 
 /// What all sessions of a node share.
 ///
 /// @param memory what the queries of the node may hold together
 public record Services(
         Env env,
-        TransactionManager transactions,
+        NodeTransactions transactions,
         ClusterMeta meta,
         SchemaManager schemas,
         DdlExecutor ddl,

@@ -21,7 +21,7 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -203,7 +203,7 @@ public final class SchemaGuard {
     /// @param isFirstTry whether to refuse any outdated schema. A node that was cut off learns only now of revoked privileges
     ///     or replaced views. A second try is bound after the statement began, so a stream of changes cannot starve it
     public boolean admit(
-            Schema bound, CompiledPlan plan, Transaction transaction, boolean isFirstTry) {
+            Schema bound, CompiledPlan plan, InternalTransaction transaction, boolean isFirstTry) {
         PhysicalPlan physical = plan.physical();
         List<TableDescriptor> read = shared(bound, physical.access().scanned());
         List<TableDescriptor> reached = physical.changedTables();
@@ -227,7 +227,8 @@ public final class SchemaGuard {
     }
 
     /// As above, for work that reads tables without a plan.
-    public boolean admit(Schema bound, List<TableDescriptor> scanned, Transaction transaction) {
+    public boolean admit(
+            Schema bound, List<TableDescriptor> scanned, InternalTransaction transaction) {
         boolean isValid =
                 isValidAtSnapshot(bound, shared(bound, scanned), List.of(), List.of(), transaction);
         if (isValid) {
@@ -237,7 +238,8 @@ public final class SchemaGuard {
     }
 
     /// Whether an open cursor can read its tables at a later snapshot. It keeps the definitions that it was bound against.
-    public boolean isStillReadable(Schema bound, CompiledPlan plan, Transaction transaction) {
+    public boolean isStillReadable(
+            Schema bound, CompiledPlan plan, InternalTransaction transaction) {
         Catalog later = schemas.catalog();
         List<TableDescriptor> read = shared(bound, plan.physical().access().scanned());
         if (!schemas.leases().isLeased(later) || isAnyBlocked(read, later) || !areIn(later, read)) {
@@ -299,7 +301,7 @@ public final class SchemaGuard {
     }
 
     /// Binds its later statements against the newest catalog. The caller has released the locks of the outdated plan.
-    public void advance(Transaction transaction) {
+    public void advance(InternalTransaction transaction) {
         Check.present(fixed, "the transaction keeps its snapshot")
                 .advance(schemas.catalog(), transaction.readTimestamp());
     }
@@ -414,7 +416,7 @@ public final class SchemaGuard {
             List<TableDescriptor> read,
             List<TableDescriptor> written,
             List<Long> views,
-            Transaction transaction) {
+            InternalTransaction transaction) {
         SchemaTransaction own = changes.get();
         if (own != null && own.isOpen()) {
             own.requireValid();
@@ -451,7 +453,7 @@ public final class SchemaGuard {
             List<TableDescriptor> read,
             List<TableDescriptor> written,
             List<Long> views,
-            Transaction transaction) {
+            InternalTransaction transaction) {
         // A write by primary key may need no timestamp, and its pin is checked at the commit.
         if (written.containsAll(read)) {
             locks.fence();
@@ -557,7 +559,7 @@ public final class SchemaGuard {
     }
 
     /// Commits within the lease of a schema that allows the transaction's writes, and not after `limit`.
-    Timestamp commit(Transaction transaction, Supplier<Timestamp> limit) {
+    Timestamp commit(InternalTransaction transaction, Supplier<Timestamp> limit) {
         SchemaPin held = pin;
         if (held == null || changesSchema() || (pinsReads && !transaction.hasWrites())) {
             // A schema change has validated its pin against the version that it replaces, and a

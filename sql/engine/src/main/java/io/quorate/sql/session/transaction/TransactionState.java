@@ -28,9 +28,9 @@ import io.quorate.sql.session.setting.StatementSettings.ReadConsistency;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class TransactionState {
     /// The schema lease protects what a SERIALIZABLE transaction reads here.
     private static final KeyRange CATALOG = KeyRange.prefix(ByteSlice.utf8("m"));
 
-    private final TransactionManager manager;
+    private final NodeTransactions manager;
     private final SchemaManager schemas;
     private final Settings settings;
     private final TemporaryObjects temporary;
@@ -63,7 +63,7 @@ public final class TransactionState {
     private final List<TransactionListener> listeners = new ArrayList<>(1);
 
     private Block block = Block.NONE;
-    private @Nullable Transaction transaction;
+    private @Nullable InternalTransaction transaction;
     private @Nullable SchemaTransaction changes;
     private Snapshot snapshot = Snapshot.CURRENT;
 
@@ -87,7 +87,7 @@ public final class TransactionState {
     private boolean isSyncExpected;
 
     /// Begins the transactions of a delegate; null in a client's session.
-    private @Nullable Function<TransactionOptions, Transaction> delegated;
+    private @Nullable Function<TransactionOptions, InternalTransaction> delegated;
 
     private Level level = Level.CLIENT;
 
@@ -123,7 +123,7 @@ public final class TransactionState {
     /// @param running pays for deferred checks
     /// @param state pays for savepoints and uncommitted schema changes
     public TransactionState(
-            TransactionManager manager,
+            NodeTransactions manager,
             SchemaManager schemas,
             Settings settings,
             TemporaryObjects temporary,
@@ -412,8 +412,8 @@ public final class TransactionState {
     // Beginning.
 
     /// The transaction for a statement bound against `bound`, with a snapshot not older than that schema.
-    public Transaction forStatement(Schema bound) {
-        Transaction open = open();
+    public InternalTransaction forStatement(Schema bound) {
+        InternalTransaction open = open();
         if (level == Level.READING_ROUTINE) {
             return open;
         }
@@ -428,7 +428,7 @@ public final class TransactionState {
 
     /// Begins the transaction of a COPY that stands alone. Where other rows have no say in it, the rows are locked and
     /// checked at the commit only, all at once.
-    public Transaction beginLoad(Schema bound, List<TableDescriptor> tables) {
+    public InternalTransaction beginLoad(Schema bound, List<TableDescriptor> tables) {
         Check.that(isFresh(), "a load that stands alone begins its transaction");
         LockMode mode =
                 tables.stream().allMatch(TableDescriptor::isCheckedByItself)
@@ -439,10 +439,10 @@ public final class TransactionState {
     }
 
     /// Begins a transaction for one statement, which [#commitAlone] or [#abandonAlone] ends before the Sync.
-    public Transaction beginAlone(LockMode mode) {
+    public InternalTransaction beginAlone(LockMode mode) {
         Check.that(isFresh(), "a statement that stands alone begins its transaction");
         // Only a statement without locks is checked as a whole and can run again at its commit.
-        Transaction begun = manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
+        InternalTransaction begun = manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
         transaction = begun;
         isUnused = false;
         locks.runs(begun);
@@ -456,7 +456,7 @@ public final class TransactionState {
         if (transaction != null || !isStaleAllowed() || bound.temporaryNamespace() != null) {
             return;
         }
-        TransactionManager.Stale stale = manager.beginStale(stalenessNanosMax());
+        NodeTransactions.Stale stale = manager.beginStale(stalenessNanosMax());
         if (stale == null) {
             return;
         }
@@ -492,8 +492,8 @@ public final class TransactionState {
     /// Sets the running transaction aside. Statements run as after BEGIN AS OF SYSTEM TIME until the result is closed.
     ///
     /// @param catalog that of the reader's snapshot
-    public Suspension readPast(Transaction reader, Catalog catalog) {
-        Transaction own = Check.present(transaction, "a statement of the session runs");
+    public Suspension readPast(InternalTransaction reader, Catalog catalog) {
+        InternalTransaction own = Check.present(transaction, "a statement of the session runs");
         SchemaTransaction ownChanges = changes;
         Snapshot ownSnapshot = snapshot;
         boolean wasUnused = isUnused;
@@ -510,7 +510,7 @@ public final class TransactionState {
         };
     }
 
-    private Transaction open() {
+    private InternalTransaction open() {
         applyLockTimeout();
         if (transaction != null) {
             return transaction;
@@ -520,7 +520,7 @@ public final class TransactionState {
                 adopt(delegated == null ? manager.begin(options) : delegated.apply(options)));
     }
 
-    private Transaction adopt(Transaction begun) {
+    private InternalTransaction adopt(InternalTransaction begun) {
         startImplicit();
         transaction = begun;
         isUnused = true;
@@ -529,13 +529,13 @@ public final class TransactionState {
         return begun;
     }
 
-    private Transaction allowFollowerReads(Transaction begun) {
+    private InternalTransaction allowFollowerReads(InternalTransaction begun) {
         begun.setFollowerReads(
                 settings.forStatements().readConsistency() != ReadConsistency.LEADER);
         return begun;
     }
 
-    private void prepareValidation(Transaction begun) {
+    private void prepareValidation(InternalTransaction begun) {
         if (isolation() == Isolation.SERIALIZABLE && !isReadOnly()) {
             begun.excludeFromValidation(CATALOG);
             guard.pinReads();
@@ -593,8 +593,8 @@ public final class TransactionState {
     }
 
     /// The root of forwarded statements. It draws no timestamp.
-    public Transaction forLeaves(Schema bound) {
-        Transaction open = open();
+    public InternalTransaction forLeaves(Schema bound) {
+        InternalTransaction open = open();
         if (isUnused && !guard.isFixed()) {
             fixSchema(bound);
         }
@@ -610,7 +610,7 @@ public final class TransactionState {
     }
 
     /// Makes this the state of a delegate, whose next transaction comes from `source`.
-    public void delegateTo(Function<TransactionOptions, Transaction> source) {
+    public void delegateTo(Function<TransactionOptions, InternalTransaction> source) {
         delegated = source;
     }
 
@@ -621,7 +621,7 @@ public final class TransactionState {
     // The snapshot.
 
     /// Null while there is none.
-    public @Nullable Transaction current() {
+    public @Nullable InternalTransaction current() {
         return transaction;
     }
 
@@ -725,7 +725,7 @@ public final class TransactionState {
             rollback();
             return false;
         }
-        Transaction open = transaction;
+        InternalTransaction open = transaction;
         SchemaTransaction own = changes;
         try {
             if (open != null) {
@@ -767,7 +767,7 @@ public final class TransactionState {
 
     /// Does nothing if the statement has no transaction.
     public void abandonAlone() {
-        Transaction open = transaction;
+        InternalTransaction open = transaction;
         transaction = null;
         captured.clear();
         if (open != null) {
@@ -776,7 +776,7 @@ public final class TransactionState {
         guard.end();
     }
 
-    private void commitWithNotifications(Transaction open) {
+    private void commitWithNotifications(InternalTransaction open) {
         boolean writes = open.hasWrites();
         if (writes && isExplicit()) {
             client.beforeCommit();
@@ -802,7 +802,7 @@ public final class TransactionState {
     }
 
     public void rollback() {
-        Transaction open = transaction;
+        InternalTransaction open = transaction;
         SchemaTransaction own = changes;
         try {
             forget(false);
@@ -824,7 +824,7 @@ public final class TransactionState {
             savepoints.get(savepoints.size() - 1).mark().restore();
             return;
         }
-        Transaction open = transaction;
+        InternalTransaction open = transaction;
         SchemaTransaction own = changes;
         transaction = null;
         changes = null;
@@ -834,7 +834,8 @@ public final class TransactionState {
         locks.rollbackTo(0);
     }
 
-    private static void rollBack(@Nullable Transaction open, @Nullable SchemaTransaction own) {
+    private static void rollBack(
+            @Nullable InternalTransaction open, @Nullable SchemaTransaction own) {
         if (open != null) {
             open.rollback();
         }

@@ -10,7 +10,7 @@ import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.transaction.TransactionState;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ final class PastRows implements PastQuery {
     private final TransactionState transactions;
     private final StatementRunner runner;
     private final StatementContext parent;
-    private final Transaction reader;
+    private final InternalTransaction reader;
     private final Catalog catalog;
     private final RowStatement statement;
     private final @Nullable Object[] values;
@@ -34,7 +34,7 @@ final class PastRows implements PastQuery {
             TransactionState transactions,
             StatementRunner runner,
             StatementContext parent,
-            Transaction reader,
+            InternalTransaction reader,
             Catalog catalog,
             RowStatement statement,
             @Nullable Object[] values) {

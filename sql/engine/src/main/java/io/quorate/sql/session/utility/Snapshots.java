@@ -25,8 +25,8 @@ import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -180,7 +180,7 @@ final class Snapshots {
     }
 
     private Timestamp now() {
-        Transaction clock = services.transactions().begin(READER);
+        InternalTransaction clock = services.transactions().begin(READER);
         try {
             return clock.start();
         } finally {
@@ -189,7 +189,7 @@ final class Snapshots {
     }
 
     private Catalog catalogAt(Timestamp snapshot) {
-        Transaction reader = services.transactions().beginAt(READER, snapshot);
+        InternalTransaction reader = services.transactions().beginAt(READER, snapshot);
         try {
             Catalog catalog = services.schemas().catalogAt(reader, services.schemas().catalog());
             if (catalog.database(database()) == null) {

@@ -14,7 +14,7 @@ import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -110,7 +110,7 @@ final class VacuumStatements {
                 return table;
             });
         } else {
-            Transaction reader =
+            InternalTransaction reader =
                     transactions.hasSnapshot()
                             ? transactions.forStatement(transactions.schema())
                             : null;

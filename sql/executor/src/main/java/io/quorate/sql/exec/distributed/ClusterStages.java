@@ -21,8 +21,8 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.version.RequiredVersion;
-import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -43,7 +43,7 @@ public final class ClusterStages implements Stages {
     private static final double DIVIDED_SHARE_MIN = 0.25;
 
     private final Env env;
-    private final TransactionManager transactions;
+    private final NodeTransactions transactions;
     private final RegionClient regions;
     private final StageNodes nodes;
     private final StageHost host;
@@ -58,7 +58,7 @@ public final class ClusterStages implements Stages {
     /// @param processors that this node can count on: more tasks would only be in each other's way
     public ClusterStages(
             Env env,
-            TransactionManager transactions,
+            NodeTransactions transactions,
             RegionClient regions,
             Supplier<List<NodeId>> nodes,
             Functions functions,
@@ -210,7 +210,7 @@ public final class ClusterStages implements Stages {
     }
 
     private List<StagedQuery.Plan> plans(List<Stage> stages, int tasks, ExecutionContext context) {
-        Transaction reader = transactions.readAt(context.transaction().readTimestamp());
+        InternalTransaction reader = transactions.readAt(context.transaction().readTimestamp());
         double dividedRows =
                 DIVIDED_SHARE_MIN * stages.stream().mapToDouble(Stage::tableRows).max().orElse(0);
         List<List<Share>> shares =
@@ -246,7 +246,7 @@ public final class ClusterStages implements Stages {
     }
 
     /// @param reader as for [TableShares#of]
-    private List<Share> shares(Stage stage, int tasks, @Nullable Transaction reader) {
+    private List<Share> shares(Stage stage, int tasks, @Nullable InternalTransaction reader) {
         if (stage.isGateways()) {
             return List.of(Share.NOTHING);
         }

@@ -23,7 +23,8 @@ import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.RowOrigin;
 import io.quorate.sql.plan.RuntimeFilter;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class StageTask {
     private final Surroundings around;
     private final Assignment assignment;
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final List<FetchedRows> fetched = new ArrayList<>();
 
     /// What all tasks of a node share.
@@ -42,7 +43,7 @@ final class StageTask {
     /// @param outputs counts the tasks that were done
     record Surroundings(
             Env env,
-            TransactionManager transactions,
+            NodeTransactions transactions,
             StageCodec codec,
             NodeMemory memory,
             TemporaryFiles files,

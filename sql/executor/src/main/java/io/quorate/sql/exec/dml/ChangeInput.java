@@ -4,7 +4,7 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,7 +23,7 @@ final class ChangeInput {
             }
             return;
         }
-        Transaction transaction = frame.context().transaction();
+        InternalTransaction transaction = frame.context().transaction();
         Supplier<Optional<@Nullable Object[]>> next = () -> Optional.ofNullable(input.next());
         // COPY has written earlier rows by now, and a trigger may have.
         transaction.beforeStatement(() -> {

@@ -29,8 +29,7 @@ import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.BlindInserts;
-import io.quorate.txn.internal.ConstraintTransaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -184,7 +183,7 @@ final class ConstraintChecker {
         TableKeys.Dependent dependent = change.dependent();
 
         ByteSlice key = keyOf(change);
-        Transaction transaction = frame.context().transaction();
+        InternalTransaction transaction = frame.context().transaction();
         if (!dependent.index().primary()) {
             transaction.lock(List.of(key), RowLock.UPDATE, WaitPolicy.WAIT);
         }
@@ -221,14 +220,14 @@ final class ConstraintChecker {
 
     /// KEY SHARE ignores updates. If the first row has left its parent since the snapshot, a stronger lock reports that conflict.
     private void requireStillReferring(TableKeys.Dependent dependent, TargetRows targets) {
-        Transaction transaction = frame.run().latest();
+        InternalTransaction transaction = frame.run().latest();
         @Nullable Object[] row = targets.rows().iterator().next();
         ByteSlice key = targets.keyOf(row);
         if (transaction.isOptimistic()) {
-            ConstraintTransaction.of(transaction).requireUnchanged(key);
+            transaction.constraints().requireUnchanged(key);
             return;
         }
-        ByteSlice newest = ConstraintTransaction.of(transaction).getNewest(key);
+        ByteSlice newest = transaction.constraints().getNewest(key);
         if (newest == null
                 || ConstraintChecks.differ(
                         dependent.table().rows().table(),
@@ -389,11 +388,11 @@ final class ConstraintChecker {
                 onMissing.accept(next);
             }
             if (wanted.size() == LOCK_BATCH_KEYS) {
-                BlindInserts.check(frame.run().latest(), () -> lock(wanted, onMissing));
+                frame.run().latest().constraints().runCheck(() -> lock(wanted, onMissing));
                 wanted.clear();
             }
         }
-        BlindInserts.check(frame.run().latest(), () -> lock(wanted, onMissing));
+        frame.run().latest().constraints().runCheck(() -> lock(wanted, onMissing));
     }
 
     /// Null if a value is outside the range of the key's type, or of all partitions.
@@ -427,7 +426,9 @@ final class ConstraintChecker {
         Cancellation.check();
         if (keys.size() == 1) {
             lockAtOnce(keys, onMissing);
-        } else if (!ConstraintTransaction.of(frame.run().latest())
+        } else if (!frame.run()
+                .latest()
+                .constraints()
                 .withoutWaiting(() -> lockAtOnce(keys, onMissing))) {
             lockInOrder(keys.subList(0, keys.size() / 2), onMissing);
             lockInOrder(keys.subList(keys.size() / 2, keys.size()), onMissing);
@@ -435,11 +436,11 @@ final class ConstraintChecker {
     }
 
     private void lockAtOnce(List<ByteSlice> keys, Consumer<ByteSlice> onMissing) {
-        Transaction transaction = frame.context().transaction();
+        InternalTransaction transaction = frame.context().transaction();
         List<LockedRow> locked = transaction.lock(keys, RowLock.KEY_SHARE, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
             if (locked.get(i).value() == null) {
-                ConstraintTransaction.of(frame.run().latest()).requireUnchanged(keys.get(i));
+                frame.run().latest().constraints().requireUnchanged(keys.get(i));
                 onMissing.accept(keys.get(i));
             }
         }
@@ -463,12 +464,12 @@ final class ConstraintChecker {
                 int[] positions = rows.table().positionsOf(next.index());
                 wanted.putIfAbsent(rows.prefix(next.index(), values(next.row(), positions)), next);
             }
-            BlindInserts.check(frame.run().latest(), () -> requireDistinct(wanted));
+            frame.run().latest().constraints().runCheck(() -> requireDistinct(wanted));
         }
     }
 
     private void requireDistinct(Map<ByteSlice, Distinct> wanted) {
-        Transaction transaction = frame.context().transaction();
+        InternalTransaction transaction = frame.context().transaction();
         Cancellation.check();
         wanted.forEach((key, each) -> {
             List<ByteSlice> entries = firstTwo(KeyRange.prefix(key), transaction);
@@ -484,7 +485,7 @@ final class ConstraintChecker {
     }
 
     /// Empty if the range has fewer.
-    private static List<ByteSlice> firstTwo(KeyRange range, Transaction transaction) {
+    private static List<ByteSlice> firstTwo(KeyRange range, InternalTransaction transaction) {
         try (Transaction.RowCursor entries = transaction.scan(range, false, 2)) {
             KeyValue first = entries.next();
             KeyValue second = first == null ? null : entries.next();
@@ -505,7 +506,7 @@ final class ConstraintChecker {
     }
 
     /// Whether the row still refers to it: what came later in the statement may have changed that.
-    private static boolean isThere(Referring row, Transaction transaction) {
+    private static boolean isThere(Referring row, InternalTransaction transaction) {
         TableRows rows = row.table().rows();
         ByteSlice value = transaction.get(row.rowKey());
         return value != null

@@ -7,7 +7,7 @@ import io.quorate.sql.exclusion.ExclusionIndex;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -38,7 +38,7 @@ final class Exclusions {
         Distinct last = checks.getLast();
         PlanNode.ChangedTable table = last.table();
         List<@Nullable Object[]> rows = checks.stream().map(each -> rowOf(each, last)).toList();
-        Transaction transaction = frame.run().latest();
+        InternalTransaction transaction = frame.run().latest();
         new ExclusionChecker(transaction)
                 .check(
                         new ExclusionIndex(table.rows(), last.index()),

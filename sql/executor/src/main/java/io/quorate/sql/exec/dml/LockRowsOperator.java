@@ -15,8 +15,8 @@ import io.quorate.sql.type.value.HeapSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.InternalView;
-import io.quorate.txn.internal.NestingTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -38,7 +38,7 @@ public final class LockRowsOperator implements Operator {
     private Operator input;
     private final PlanNode.LockRows node;
     private final Frame frame;
-    private Transaction.@Nullable View view;
+    private @Nullable InternalView view;
     private boolean isPlain;
 
     /// How many more rows will be asked for, if the node [locks ahead][Batching#locksAhead].
@@ -124,13 +124,13 @@ public final class LockRowsOperator implements Operator {
 
     /// Returns the rows to keep. As in PostgreSQL, a row that a function of the statement has changed is left out.
     private List<@Nullable Object[]> lock(List<@Nullable Object[]> batch, LockTarget target) {
-        Transaction transaction = frame.context().transaction();
+        InternalTransaction transaction = frame.context().transaction();
         List<@Nullable Object[]> candidates = new ArrayList<>(batch.size());
         List<ByteSlice> keys = new ArrayList<>(batch.size());
         for (@Nullable Object[] row : batch) {
             if (!(row[target.keySlot()] instanceof ByteSlice key)) {
                 candidates.add(row);
-            } else if (!NestingTransaction.isWrittenByNested(transaction, key)
+            } else if (!transaction.isWrittenByNested(key)
                     && (!isPlain || !transaction.mayLeaveOut(key, target.mode()))) {
                 candidates.add(row);
                 keys.add(key);
@@ -152,7 +152,7 @@ public final class LockRowsOperator implements Operator {
 
     /// The positions of the keys that are locked and have a row.
     private BitSet lockKeys(List<ByteSlice> keys, LockTarget target) {
-        Transaction transaction = frame.context().transaction();
+        InternalTransaction transaction = frame.context().transaction();
         if (target.waitPolicy() == WaitPolicy.WAIT) {
             return transaction.lockInOrder(keys, target.mode());
         }
@@ -164,12 +164,12 @@ public final class LockRowsOperator implements Operator {
         return granted;
     }
 
-    private @Nullable Object @Nullable [] nextOfCursor(Transaction.View cursor) {
+    private @Nullable Object @Nullable [] nextOfCursor(InternalView cursor) {
         while (true) {
             Cancellation.step();
             @Nullable Object[] row = input.next();
             if (row == null) {
-                if (!(cursor instanceof InternalView renewable && renewable.renewIfRowsAreGone())) {
+                if (!cursor.renewIfRowsAreGone()) {
                     return null;
                 }
                 input.close();
@@ -181,9 +181,7 @@ public final class LockRowsOperator implements Operator {
                     node.targets().stream()
                             .map(target -> TargetRows.keyAt(row, target.keySlot()))
                             .toList();
-            if (returned.contains(keys)
-                    || (cursor instanceof InternalView renewed
-                            && keys.stream().noneMatch(renewed::isCandidate))) {
+            if (returned.contains(keys) || keys.stream().noneMatch(cursor::isCandidate)) {
                 continue;
             }
             @Nullable Object[] latest = lockLatest(cursor, row);
@@ -204,8 +202,7 @@ public final class LockRowsOperator implements Operator {
         returned.add(keys);
     }
 
-    private @Nullable Object @Nullable [] lockLatest(
-            Transaction.View cursor, @Nullable Object[] row) {
+    private @Nullable Object @Nullable [] lockLatest(InternalView cursor, @Nullable Object[] row) {
         List<KeyValue> latest = new ArrayList<>();
         boolean changed = false;
         for (LockTarget target : node.targets()) {

@@ -24,10 +24,9 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.NestingTransaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +46,7 @@ final class RowWriter implements TableWriter {
     private final List<PlanNode.NamedCheck> statementChecks;
     private final ConstraintChecks pending;
     private final Frame frame;
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
 
     /// Null unless the table is published.
     private final @Nullable TableCapture capture;
@@ -295,7 +294,7 @@ final class RowWriter implements TableWriter {
     /// A function of the statement may have taken the key since it was found absent.
     private boolean isKnownAbsent(
             IndexDescriptor index, ByteSlice key, List<IndexDescriptor> absent) {
-        return absent.contains(index) && !NestingTransaction.isWrittenByNested(transaction, key);
+        return absent.contains(index) && !transaction.isWrittenByNested(key);
     }
 
     void captureInsert(ByteSlice key, @Nullable Object[] row) {
@@ -445,8 +444,8 @@ final class RowWriter implements TableWriter {
 
     /// Throws if a function has changed the row since the statement read it.
     private void requireCurrent(ByteSlice key, @Nullable Object[] row, String verb) {
-        if (NestingTransaction.isWrittenByNested(transaction, key)) {
-            NestingTransaction.showNestedWrites(transaction);
+        if (transaction.isWrittenByNested(key)) {
+            transaction.showNestedWrites();
             if (!rows.rowValue(row).equals(frame.run().latest().get(key))) {
                 throw NestedChanges.alreadyModified(verb);
             }

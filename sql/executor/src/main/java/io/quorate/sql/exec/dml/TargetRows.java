@@ -16,9 +16,9 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.HeapSize;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -120,7 +120,7 @@ final class TargetRows implements AutoCloseable {
 
     /// Locks a row after the statement has written others. False if it is gone.
     static boolean lockBetweenWrites(ByteSlice key, RowLock mode, Frame frame) {
-        Transaction transaction = frame.context().transaction();
+        InternalTransaction transaction = frame.context().transaction();
         if (transaction.isOptimistic()) {
             return true;
         }

@@ -20,11 +20,9 @@ import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.internal.ConstraintTransaction;
-import io.quorate.txn.internal.NestingTransaction;
+import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.UpsertLocks;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,7 +52,7 @@ public final class UpsertOperator extends ChangeOperator {
     private final PlanNode.OnConflict conflict;
 
     private final TableDescriptor table;
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final UpsertLocks locks;
 
     // Looked up by key only. The key of the row under each arbiter key, this statement's writes
@@ -91,7 +89,7 @@ public final class UpsertOperator extends ChangeOperator {
         this.table = node.table().rows().table();
 
         this.transaction = frame.run().latest();
-        locks = ConstraintTransaction.of(transaction).upsertLocks(conflict.updates());
+        locks = transaction.constraints().upsertLocks(conflict.updates());
     }
 
     @Override
@@ -167,7 +165,7 @@ public final class UpsertOperator extends ChangeOperator {
 
     /// Finds out what stands under the keys of a batch.
     private void learn(List<Proposal> batch) {
-        NestingTransaction.showNestedWrites(transaction);
+        transaction.showNestedWrites();
         Cancellation.check();
         tentative.forEach(known::remove);
         tentative.clear();

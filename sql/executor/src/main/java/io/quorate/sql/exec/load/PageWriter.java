@@ -13,7 +13,7 @@ import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.PageLoader;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,7 +39,7 @@ public final class PageWriter implements KeySink {
 
     private final Env env;
     private final PageLoader loader;
-    private final Transaction owner;
+    private final InternalTransaction owner;
     private final Account memory;
     private final long pageBytes;
     private final LoadPage.Builder page = new LoadPage.Builder();
@@ -61,7 +61,7 @@ public final class PageWriter implements KeySink {
     private record Ended(@Nullable KeyValue duplicate, @Nullable Throwable failure) {}
 
     /// @param owner the READ COMMITTED transaction of the schema change
-    public PageWriter(Env env, PageLoader loader, Transaction owner, Workspace workspace) {
+    public PageWriter(Env env, PageLoader loader, InternalTransaction owner, Workspace workspace) {
         this.env = env;
         this.loader = loader;
         this.owner = owner;

@@ -9,8 +9,8 @@ import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -44,7 +44,7 @@ public final class PostingScan implements AutoCloseable {
     /// What a list takes without its pages and its key.
     private static final long LIST_BYTES = 256;
 
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final Workspace workspace;
     private final Account memory;
     private final List<PostingList> lists = new ArrayList<>();
@@ -66,7 +66,10 @@ public final class PostingScan implements AutoCloseable {
     /// @param search of [TermSearches], and neither for all rows nor for none
     /// @param expectedRows how many will be asked for; 0 if unknown
     public PostingScan(
-            TermSearch search, Transaction transaction, Workspace workspace, int expectedRows) {
+            TermSearch search,
+            InternalTransaction transaction,
+            Workspace workspace,
+            int expectedRows) {
         this.transaction = transaction;
         this.workspace = workspace;
         this.memory = workspace.fixed();
@@ -198,7 +201,7 @@ public final class PostingScan implements AutoCloseable {
     }
 
     /// The first entries of a range; fewer than asked for only if it has no more.
-    static List<KeyValue> front(Transaction transaction, KeyRange range, int rows) {
+    static List<KeyValue> front(InternalTransaction transaction, KeyRange range, int rows) {
         List<KeyValue> entries = new ArrayList<>();
         try (RowCursor cursor = transaction.scan(range, false, rows)) {
             while (entries.size() < rows) {

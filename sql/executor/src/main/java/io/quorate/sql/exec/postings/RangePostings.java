@@ -13,7 +13,7 @@ import io.quorate.sql.exec.spill.Sorter;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.TermKeys;
 import io.quorate.sql.type.SqlType;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The entries of a range of terms. They are stored by term, so all must be loaded and sorted before the first row is
 /// known. Spills beyond `work_mem`.
 final class RangePostings extends PostingList implements AutoCloseable {
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final IntSupplier pageRowsMax;
     private final Sorter sorter;
     private KeyRange unloaded;
@@ -30,7 +30,7 @@ final class RangePostings extends PostingList implements AutoCloseable {
 
     RangePostings(
             KeyRange entries,
-            Transaction transaction,
+            InternalTransaction transaction,
             Workspace workspace,
             Account memory,
             IntSupplier pageRowsMax) {

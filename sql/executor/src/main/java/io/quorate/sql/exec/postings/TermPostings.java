@@ -6,7 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.spill.Account;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +19,14 @@ final class TermPostings extends PostingList {
     private static final int PROBE_ENTRIES = 6;
 
     private final ByteSlice prefix;
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final IntSupplier pageRowsMax;
 
     TermPostings(
-            ByteSlice prefix, Transaction transaction, Account memory, IntSupplier pageRowsMax) {
+            ByteSlice prefix,
+            InternalTransaction transaction,
+            Account memory,
+            IntSupplier pageRowsMax) {
         super(memory);
         this.prefix = prefix;
         this.transaction = transaction;
@@ -31,7 +34,7 @@ final class TermPostings extends PostingList {
     }
 
     /// Reads a page of each list, with one request for each region.
-    static void readAll(List<TermPostings> lists, int rows, Transaction transaction) {
+    static void readAll(List<TermPostings> lists, int rows, InternalTransaction transaction) {
         List<TermPostings> unread = lists;
         while (unread.size() > 1) {
             // The ranges of one request must not overlap, but a query may have a term twice.

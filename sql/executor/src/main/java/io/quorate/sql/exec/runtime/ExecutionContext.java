@@ -11,7 +11,7 @@ import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param captured takes the changes of published tables; null where there is no session
 /// @param clusterVersion the active one, which limits what is sent to other nodes
 public record ExecutionContext(
-        Transaction transaction,
+        InternalTransaction transaction,
         @Nullable Object[] parameters,
         CallContext call,
         @Nullable SystemContext system,
@@ -49,7 +49,7 @@ public record ExecutionContext(
     /// Of a part of a plan, where there is no session.
     ///
     /// @param transaction sees what the session's sees
-    public static ExecutionContext ofPart(Transaction transaction, Workspace workspace) {
+    public static ExecutionContext ofPart(InternalTransaction transaction, Workspace workspace) {
         return new ExecutionContext(
                 transaction,
                 new Object[0],
@@ -69,7 +69,7 @@ public record ExecutionContext(
 
     /// Of a run that is not measured, and all done here.
     public ExecutionContext(
-            Transaction transaction,
+            InternalTransaction transaction,
             @Nullable Object[] parameters,
             CallContext call,
             SystemContext system,
@@ -107,7 +107,7 @@ public record ExecutionContext(
                 clusterVersion);
     }
 
-    ExecutionContext withTransaction(Transaction other) {
+    ExecutionContext withTransaction(InternalTransaction other) {
         return new ExecutionContext(
                 other,
                 parameters,

@@ -9,7 +9,8 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Footprint;
 import io.quorate.sql.plan.explain.Meter;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.InternalTransaction.InternalView;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ public final class Run {
     private final OperatorFactory operators;
     private final ConstraintChecks checks;
     private final @Nullable SeveralChanges several;
-    private Transaction.@Nullable View view;
+    private @Nullable InternalView view;
 
     private boolean mayStopEarly;
     private Map<Long, Long> memberRows = Map.of();
@@ -81,7 +82,7 @@ public final class Run {
     }
 
     /// The transaction for reads that must see all its writes, also those of this statement's other changes.
-    public Transaction latest() {
+    public InternalTransaction latest() {
         return several == null ? context.transaction() : several.underlying();
     }
 
@@ -138,12 +139,12 @@ public final class Run {
         return mayStopEarly || view != null;
     }
 
-    public void lockThrough(Transaction.View cursorView) {
+    public void lockThrough(InternalView cursorView) {
         view = cursorView;
     }
 
     /// Null unless the run is a cursor's.
-    public Transaction.@Nullable View view() {
+    public @Nullable InternalView view() {
         return view;
     }
 

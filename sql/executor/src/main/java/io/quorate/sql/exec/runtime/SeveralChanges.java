@@ -7,14 +7,12 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
-import io.quorate.txn.api.Transaction.Program;
-import io.quorate.txn.api.Transaction.ProgramCursor;
 import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.ConstraintAccess;
+import io.quorate.txn.internal.ForwardingTransaction;
 import io.quorate.txn.internal.InternalTransaction;
-import io.quorate.txn.internal.NestingTransaction;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -27,11 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The transaction as a statement sees it that changes rows in several places. All of its parts read the rows as they were
 /// before it. Its writes take effect at once, so volatile functions and triggers see them.
-final class SeveralChanges implements InternalTransaction {
+final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     /// What remembering a key takes besides the key.
     private static final long KEY_BYTES = 64;
-
-    private final Transaction transaction;
 
     // Looked up by key only.
     private final Set<ByteSlice> written = new HashSet<>();
@@ -39,11 +35,11 @@ final class SeveralChanges implements InternalTransaction {
     private boolean isFinished;
     private long pinnedBytes;
 
-    SeveralChanges(Transaction transaction) {
-        this.transaction = transaction;
+    SeveralChanges(InternalTransaction transaction) {
+        super(transaction);
     }
 
-    Transaction underlying() {
+    InternalTransaction underlying() {
         return transaction;
     }
 
@@ -128,100 +124,55 @@ final class SeveralChanges implements InternalTransaction {
 
     /// None: a view of the transaction would show the writes of other parts.
     @Override
-    public @Nullable View view() {
+    public @Nullable InternalView view() {
         return null;
     }
 
     // The rest is forwarded.
 
     @Override
+    public ConstraintAccess constraints() {
+        return transaction.constraints();
+    }
+
+    @Override
+    public void checkInserts() {
+        transaction.checkInserts();
+    }
+
+    @Override
+    public void checkLocks() {
+        transaction.checkLocks();
+    }
+
+    @Override
     public void setPlanCheck(BooleanSupplier isValid) {
-        ((InternalTransaction) transaction).setPlanCheck(isValid);
+        transaction.setPlanCheck(isValid);
     }
 
     @Override
     public Runnable suspendStatement(Nesting nesting) {
-        return ((NestingTransaction) transaction).suspendStatement(nesting);
+        return transaction.suspendStatement(nesting);
     }
 
     @Override
     public void showNestedWrites() {
-        NestingTransaction.showNestedWrites(transaction);
+        transaction.showNestedWrites();
     }
 
     @Override
     public boolean isWrittenByNested(ByteSlice key) {
-        return NestingTransaction.isWrittenByNested(transaction, key);
+        return transaction.isWrittenByNested(key);
     }
 
     @Override
     public int savepointCount() {
-        return ((NestingTransaction) transaction).savepointCount();
+        return transaction.savepointCount();
     }
 
     @Override
     public void keepSavepoints(int count) {
-        ((NestingTransaction) transaction).keepSavepoints(count);
-    }
-
-    @Override
-    public @Nullable Timestamp startedAt() {
-        return transaction.startedAt();
-    }
-
-    @Override
-    public void runRestartable(int attempt, Runnable statement) {
-        transaction.runRestartable(attempt, statement);
-    }
-
-    @Override
-    public void setLockTimeout(long millis) {
-        transaction.setLockTimeout(millis);
-    }
-
-    @Override
-    public void setFollowerReads(boolean allowed) {
-        transaction.setFollowerReads(allowed);
-    }
-
-    @Override
-    public void excludeFromValidation(KeyRange range) {
-        transaction.excludeFromValidation(range);
-    }
-
-    @Override
-    public void waitOnBehalfOf(Transaction parent) {
-        transaction.waitOnBehalfOf(parent);
-    }
-
-    @Override
-    public void dependOn(Timestamp commit) {
-        transaction.dependOn(commit);
-    }
-
-    @Override
-    public Timestamp start() {
-        return transaction.start();
-    }
-
-    @Override
-    public Timestamp readTimestamp() {
-        return transaction.readTimestamp();
-    }
-
-    @Override
-    public <T> T beforeStatement(Supplier<T> read) {
-        return transaction.beforeStatement(read);
-    }
-
-    @Override
-    public void beginStatement() {
-        transaction.beginStatement();
-    }
-
-    @Override
-    public void restartStatement() {
-        transaction.restartStatement();
+        transaction.keepSavepoints(count);
     }
 
     @Override
@@ -250,28 +201,8 @@ final class SeveralChanges implements InternalTransaction {
     }
 
     @Override
-    public @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
-        return transaction.prefetch(keys);
-    }
-
-    @Override
-    public List<@Nullable List<KeyValue>> prefetchEach(List<KeyRange> ranges, int rowsMax) {
-        return transaction.prefetchEach(ranges, rowsMax);
-    }
-
-    @Override
-    public void dropPrefetched() {
-        transaction.dropPrefetched();
-    }
-
-    @Override
     public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
         return read(() -> transaction.scan(range, reverse, expectedRows));
-    }
-
-    @Override
-    public @Nullable ProgramCursor run(List<KeyRange> ranges, Program program) {
-        return transaction.run(ranges, program);
     }
 
     @Override
@@ -296,67 +227,7 @@ final class SeveralChanges implements InternalTransaction {
     }
 
     @Override
-    public void changesKeyOf(ByteSlice key) {
-        transaction.changesKeyOf(key);
-    }
-
-    @Override
-    public void countAsRead(KeyRange range) {
-        transaction.countAsRead(range);
-    }
-
-    @Override
-    public boolean isOptimistic() {
-        return transaction.isOptimistic();
-    }
-
-    @Override
     public @Nullable ByteSlice lockNewest(ByteSlice key) {
         return lockNewest(key, RowLock.UPDATE);
-    }
-
-    @Override
-    public void endStatement() {
-        transaction.endStatement();
-    }
-
-    @Override
-    public int savepoint() {
-        return transaction.savepoint();
-    }
-
-    @Override
-    public void rollbackTo(int savepoint) {
-        transaction.rollbackTo(savepoint);
-    }
-
-    @Override
-    public boolean hasWrites() {
-        return transaction.hasWrites();
-    }
-
-    @Override
-    public long keysRead() {
-        return transaction.keysRead();
-    }
-
-    @Override
-    public long requestBytes() {
-        return transaction.requestBytes();
-    }
-
-    @Override
-    public boolean hasTouched(KeyRange range) {
-        return transaction.hasTouched(range);
-    }
-
-    @Override
-    public Timestamp commit(Supplier<Timestamp> maxCommit) {
-        return transaction.commit(maxCommit);
-    }
-
-    @Override
-    public void rollback() {
-        transaction.rollback();
     }
 }

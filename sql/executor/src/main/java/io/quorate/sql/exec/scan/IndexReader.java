@@ -13,8 +13,8 @@ import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.TermCondition;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class IndexReader {
     private final boolean entriesOnly;
 
     private final Frame frame;
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final KeyReader batch;
     private Iterator<ByteSlice> points = List.<ByteSlice>of().iterator();
     private @Nullable IndexUnion union;

@@ -3,7 +3,7 @@ package io.quorate.sql.exec.scan;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ public final class KeyReader {
 
     private static final int BATCH_KEYS_MAX = 4_096;
 
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private List<ByteSlice> keys = List.of();
     private int position;
 
@@ -28,7 +28,7 @@ public final class KeyReader {
     /// Follows the width of the rows, also from one list of keys to the next.
     private int batchKeys = BATCH_KEYS_MAX;
 
-    public KeyReader(Transaction transaction) {
+    public KeyReader(InternalTransaction transaction) {
         this.transaction = transaction;
     }
 
@@ -76,7 +76,7 @@ public final class KeyReader {
 
     /// The keys that have a value, with it. Null if there are several, and their values are too large for one batch.
     public static @Nullable Map<ByteSlice, ByteSlice> tryRead(
-            Transaction transaction, List<ByteSlice> keys) {
+            InternalTransaction transaction, List<ByteSlice> keys) {
         if (keys.size() > 1) {
             return transaction.tryGetAll(keys, BATCH_BYTES_MAX);
         }

@@ -3,15 +3,15 @@ package io.quorate.sql.exec.scan;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Scans disjoint ranges one after the other, opening each only when it is reached.
 final class RangeCursor implements RowCursor {
-    private final Transaction transaction;
+    private final InternalTransaction transaction;
     private final Iterator<KeyRange> ranges;
     private final boolean reverse;
     private int expectedRows;
@@ -19,7 +19,11 @@ final class RangeCursor implements RowCursor {
 
     /// @param ranges ascending
     /// @param expectedRows sizes the first pages; 0 if unknown
-    RangeCursor(Transaction transaction, List<KeyRange> ranges, boolean reverse, int expectedRows) {
+    RangeCursor(
+            InternalTransaction transaction,
+            List<KeyRange> ranges,
+            boolean reverse,
+            int expectedRows) {
         this.transaction = transaction;
         this.ranges = (reverse ? ranges.reversed() : ranges).iterator();
         this.reverse = reverse;

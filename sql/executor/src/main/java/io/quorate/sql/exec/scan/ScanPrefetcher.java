@@ -11,6 +11,7 @@ import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -171,7 +172,7 @@ final class ScanPrefetcher {
         if (wanted.isEmpty()) {
             return;
         }
-        Transaction transaction = frame.context().transaction();
+        InternalTransaction transaction = frame.context().transaction();
         frame.statement()
                 .<Frame.Resource>kept(ScanPrefetcher.class, () -> transaction::dropPrefetched);
         List<KeyValue> entries = new ArrayList<>();
@@ -208,7 +209,7 @@ final class ScanPrefetcher {
     }
 
     /// False if the rows are too large for one batch.
-    private boolean fetchRows(List<KeyValue> entries, Transaction transaction) {
+    private boolean fetchRows(List<KeyValue> entries, InternalTransaction transaction) {
         List<ByteSlice> keys = new ArrayList<>(entries.size());
         entries.forEach(entry ->
                 keys.add(node.table().rowKeyOf(access.index(), entry.key(), entry.value())));

@@ -11,7 +11,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ public final class CapturedChanges {
 
     private final ChangeLog log;
     private final long database;
-    private final Supplier<Transaction> transaction;
+    private final Supplier<InternalTransaction> transaction;
     private final Reservation memory;
 
     /// By oid, for `tablesSchema`. A few outlast the transaction, since making a layout costs more than logging a row.
@@ -65,7 +65,10 @@ public final class CapturedChanges {
     }
 
     public CapturedChanges(
-            ChangeLog log, long database, Supplier<Transaction> transaction, Reservation memory) {
+            ChangeLog log,
+            long database,
+            Supplier<InternalTransaction> transaction,
+            Reservation memory) {
         this.log = log;
         this.database = database;
         this.transaction = transaction;
@@ -149,7 +152,7 @@ public final class CapturedChanges {
             int room = CHUNK_BYTES - last.length();
             last.putRaw(rest.slice(0, room));
             rest = rest.slice(room);
-            Transaction writer = transaction.get();
+            InternalTransaction writer = transaction.get();
             // The key has the start timestamp in it, so nobody else has written it.
             writer.overwrite(
                     LogKeys.chunk(writer.start(), chunks++), last.toSlice(), writer.start());
@@ -193,7 +196,7 @@ public final class CapturedChanges {
     /// Commits the transaction with its head.
     ///
     /// @param commit is given the latest timestamp at which it may commit, and returns that of the commit
-    public void commit(Transaction open, UnaryOperator<Timestamp> commit) {
+    public void commit(InternalTransaction open, UnaryOperator<Timestamp> commit) {
         if (tail == null) {
             var _ = commit.apply(Timestamp.MAX);
         } else {

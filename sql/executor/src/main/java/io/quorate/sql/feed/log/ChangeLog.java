@@ -14,8 +14,9 @@ import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -44,7 +45,7 @@ public final class ChangeLog {
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
     private final Env env;
-    private final TransactionManager transactions;
+    private final NodeTransactions transactions;
     private final TimestampOracle oracle;
     private final LongAdder loggedBytes;
 
@@ -56,7 +57,7 @@ public final class ChangeLog {
     /// @param id the start of the transaction that used it first, and so unique in the cluster
     private record Writer(long id, Timestamp lastCommit) {}
 
-    public ChangeLog(Env env, TransactionManager transactions, TimestampOracle oracle) {
+    public ChangeLog(Env env, NodeTransactions transactions, TimestampOracle oracle) {
         this.env = env;
         this.transactions = transactions;
         this.oracle = oracle;
@@ -64,7 +65,10 @@ public final class ChangeLog {
     }
 
     void commit(
-            Transaction transaction, long database, Head head, UnaryOperator<Timestamp> commit) {
+            InternalTransaction transaction,
+            long database,
+            Head head,
+            UnaryOperator<Timestamp> commit) {
         // The floor of a write must come from the oracle, or the commit could pass the oracle's
         // time.
         Timestamp now = Timestamp.max(oracle.lastSeen(), head.start());
@@ -128,7 +132,7 @@ public final class ChangeLog {
     /// The keys that no reader at or after the safe point needs, and that nobody writes any more.
     public List<KeyRange> expired(Timestamp safePoint) {
         List<KeyRange> dead = new ArrayList<>();
-        Transaction transaction = transactions.begin(READER);
+        InternalTransaction transaction = transactions.begin(READER);
         try {
             ByteSlice end = KeyRange.prefix(LogKeys.HEADS).end();
             ByteSlice oldest = firstKey(transaction, new KeyRange(LogKeys.HEADS, end));
@@ -168,7 +172,7 @@ public final class ChangeLog {
         return range;
     }
 
-    private static @Nullable ByteSlice firstKey(Transaction transaction, KeyRange range) {
+    private static @Nullable ByteSlice firstKey(InternalTransaction transaction, KeyRange range) {
         try (Transaction.RowCursor rows = transaction.scan(range, false, 1)) {
             KeyValue first = rows.next();
             return first == null ? null : first.key();

@@ -2,19 +2,15 @@ package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
-import io.quorate.txn.api.Transaction;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction that can check a constraint against rows that are newer than its snapshot.
+/// The reads and locks by which a transaction checks constraints, also against rows that are newer than its snapshot.
 ///
 /// Writers whose rows could conflict [#guard] a common key in conflicting modes. If such a writer commits after a check's
 /// read timestamp and before this transaction, this transaction's commit fails, also if a leader has lost the lock.
-public interface ConstraintTransaction {
-    static ConstraintTransaction of(Transaction transaction) {
-        return (ConstraintTransaction) transaction;
-    }
+public interface ConstraintAccess {
 
     /// Runs a check that only reads and guards. It sees all of the transaction's writes, and all commits before its
     /// statement or before one of its locks. SERIALIZABLE does not validate its reads.
@@ -49,4 +45,12 @@ public interface ConstraintTransaction {
 
     /// @param updates whether the statement updates the rows that exist
     UpsertLocks upsertLocks(boolean updates);
+
+    /// Declares that the running statement only inserts rows from the client, as COPY does, and cannot run again. At READ
+    /// COMMITTED their keys then conflict with rows that exist, but not with rows that were deleted since its snapshot.
+    /// Statements inside it are not affected.
+    void beginBlindInserts();
+
+    /// Runs a check that only reads and locks. After [#beginBlindInserts] it runs again if it meets a newer row.
+    void runCheck(Runnable check);
 }

@@ -1,0 +1,71 @@
+package io.quorate.txn.internal;
+
+import io.quorate.region.api.VersionQuery;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.PageLoader;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.WaitGraph;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The SQL engine's source of transactions, and its one boundary to the released [TransactionManager], which describes the
+/// methods. Quorate's own transactions pass unchanged; any other becomes an [AdaptedTransaction].
+public final class NodeTransactions {
+    private final TransactionManager manager;
+
+    public record Stale(InternalTransaction transaction, long lagNanos) {}
+
+    public NodeTransactions(TransactionManager manager) {
+        this.manager = manager;
+    }
+
+    public InternalTransaction begin(TransactionOptions options) {
+        return adapt(manager.begin(options));
+    }
+
+    public InternalTransaction beginAt(TransactionOptions options, Timestamp snapshot) {
+        return adapt(manager.beginAt(options, snapshot));
+    }
+
+    public InternalTransaction readAt(Timestamp snapshot) {
+        return adapt(manager.readAt(snapshot));
+    }
+
+    public @Nullable Stale beginStale(long lagNanosMax) {
+        TransactionManager.Stale stale = manager.beginStale(lagNanosMax);
+        return stale == null ? null : new Stale(adapt(stale.transaction()), stale.lagNanos());
+    }
+
+    public long staleLagNanos() {
+        return manager.staleLagNanos();
+    }
+
+    /// Null for a program's own manager: forwarded statements would bypass it.
+    public @Nullable LeafTransactions leaves() {
+        return manager instanceof InternalTransactionManager own ? own.leaves() : null;
+    }
+
+    public PageLoader loader() {
+        return manager.loader();
+    }
+
+    public VersionQuery.Result export(VersionQuery query) {
+        return manager.export(query);
+    }
+
+    public WaitGraph waitGraph() {
+        return manager.waitGraph();
+    }
+
+    public TransactionManager.Outcome outcome(String token, Predicate<Timestamp> isRunning) {
+        return manager.outcome(token, isRunning);
+    }
+
+    private static InternalTransaction adapt(Transaction transaction) {
+        return transaction instanceof InternalTransaction own
+                ? own
+                : new AdaptedTransaction(transaction);
+    }
+}
