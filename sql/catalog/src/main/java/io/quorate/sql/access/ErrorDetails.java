@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import java.util.List;
 
 /// Keeps the values in a constraint violation from a role that may write a table but not read it.
@@ -37,8 +36,7 @@ public final class ErrorDetails {
                                 || (table instanceof TableDescriptor stored
                                         && Hierarchy.lineage(stored, schema).stream()
                                                 .anyMatch(principal::mayRead))
-                                || (table instanceof TablePart part
-                                        && principal.mayRead(part.table()));
+                                || (table.isSharedPartition() && principal.mayRead(table.stored()));
         if (isVisible) {
             return error;
         }

@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.parse.ast.ObjectKind;
@@ -52,8 +51,8 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
         if (relation != null) {
             found.add(Securable.of(relation));
         }
-        if (relation instanceof TablePart part) {
-            found.add(Securable.of(part.table()));
+        if (relation != null && relation.isSharedPartition()) {
+            found.add(Securable.of(relation.stored()));
         }
         SequenceDescriptor sequence = schema.findSequence(qualifier(name), name.last(), searchPath);
         if (sequence != null) {

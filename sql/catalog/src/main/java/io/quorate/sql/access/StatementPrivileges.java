@@ -11,7 +11,6 @@ import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -113,7 +112,7 @@ public final class StatementPrivileges {
                     throw superuserOnly("list the regions of all tables");
                 }
                 Relation relation = named.relation(table);
-                Relation stored = relation instanceof TablePart part ? part.table() : relation;
+                Relation stored = relation == null ? null : relation.stored();
                 if (stored != null && !principal.mayRead(stored)) {
                     throw Securable.of(stored).denied();
                 }
@@ -457,10 +456,7 @@ public final class StatementPrivileges {
                 continue;
             }
             principal.require(Right.TRUNCATE, Securable.of(relation));
-            TableDescriptor table =
-                    relation instanceof TablePart part
-                            ? part.table()
-                            : schema.table(relation.oid());
+            TableDescriptor table = schema.table(relation.stored().oid());
             if (table != null && statement.cascade()) {
                 for (TableDescriptor each : Hierarchy.tree(table, schema)) {
                     Stream.concat(

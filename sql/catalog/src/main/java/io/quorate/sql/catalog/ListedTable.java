@@ -71,6 +71,11 @@ public record ListedTable(
                 : stored.withParents(List.of(part.parent()), part.partition().bound());
     }
 
+    /// Its descriptor, or that of the table whose storage it shares.
+    public TableDescriptor stored() {
+        return part == null ? table : part.table();
+    }
+
     public boolean hasChildren(Schema schema) {
         return table.partitioning() != null
                 ? !table.partitioning().partitions().isEmpty()

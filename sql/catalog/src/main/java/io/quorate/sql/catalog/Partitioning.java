@@ -9,8 +9,10 @@ import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions of a table in shared storage, the form that cluster versions 1 and 2 write. [Inheritance] succeeds it.
@@ -144,6 +146,20 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
                             each.withParts(parts == null ? null : parts.mapPartitions(change))));
         }
         return withPartitions(all);
+    }
+
+    /// The oids of the indexes that were created on these partitions.
+    public static Set<Long> ownIndexes(Stream<Partition> partitions) {
+        return partitions
+                .flatMap(each ->
+                        Stream.concat(
+                                each.indexes().stream()
+                                        .filter(PartitionIndex.Own.class::isInstance)
+                                        .map(PartitionIndex::index),
+                                each.parts() == null
+                                        ? Stream.empty()
+                                        : ownIndexes(each.parts().partitions().stream()).stream()))
+                .collect(Collectors.toSet());
     }
 
     /// The keys of all levels.

@@ -16,4 +16,19 @@ public sealed interface Relation permits TableDescriptor, TablePart, ViewDescrip
 
     /// The columns that users see, in order.
     List<? extends RelationColumn> columns();
+
+    /// The relation whose descriptor and locks cover this one: itself, or the table of a partition in shared storage.
+    default Relation stored() {
+        return this;
+    }
+
+    /// Whether it is a partition of an earlier release, whose rows are in the storage of its table.
+    default boolean isSharedPartition() {
+        return stored().oid() != oid();
+    }
+
+    /// Whether it was declared with PARTITION BY, in whichever form its partitions are stored.
+    default boolean hasPartitionKey() {
+        return false;
+    }
 }

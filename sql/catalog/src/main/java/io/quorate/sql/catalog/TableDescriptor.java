@@ -62,6 +62,11 @@ public record TableDescriptor(
                 primary.primary() && primary.unique(), "the primary index is primary and unique");
     }
 
+    @Override
+    public boolean hasPartitionKey() {
+        return isPartitioned() || partitioning != null;
+    }
+
     /// Whether its rows are in partitions that are tables.
     public boolean isPartitioned() {
         return inheritance.key() != null;

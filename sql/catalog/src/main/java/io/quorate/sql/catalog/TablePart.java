@@ -38,6 +38,16 @@ public record TablePart(TableDescriptor table, Partition partition, long parent,
     }
 
     @Override
+    public Relation stored() {
+        return table;
+    }
+
+    @Override
+    public boolean hasPartitionKey() {
+        return partition.parts() != null;
+    }
+
+    @Override
     public long oid() {
         return partition.oid();
     }

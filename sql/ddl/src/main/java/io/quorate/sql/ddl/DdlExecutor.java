@@ -15,14 +15,14 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.hierarchy.Parentage;
-import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
+import io.quorate.sql.ddl.legacy.PartitionChanges;
+import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.region.RegionAdmin;
@@ -46,10 +46,8 @@ import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.ddl.table.IdBlock;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
-import io.quorate.sql.ddl.table.OnlyClause;
 import io.quorate.sql.ddl.table.PartitionBounds;
-import io.quorate.sql.ddl.table.PartitionChanges;
-import io.quorate.sql.ddl.table.PartitionIndexes;
+import io.quorate.sql.ddl.table.PartitionKeys;
 import io.quorate.sql.ddl.table.SequenceBuilder;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
@@ -95,6 +93,7 @@ public final class DdlExecutor {
     private final MaterializedViews materialized;
     private final UserTypes types;
     private final PartitionChanges partitions;
+    private final SharedPartitions shared;
 
     public DdlExecutor(SchemaManager manager, ClusterMeta meta, RegionClient regions) {
 
@@ -104,6 +103,7 @@ public final class DdlExecutor {
         types = new UserTypes(meta);
         indexes = new IndexChanges(meta);
         partitions = new PartitionChanges(meta, indexes);
+        shared = new SharedPartitions(indexes, partitions);
         tables = new TableChanges(meta, indexes, new RegionAdmin(manager.env(), regions, meta));
     }
 
@@ -140,13 +140,7 @@ public final class DdlExecutor {
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "ON COMMIT can only be used on temporary tables");
         }
-        if (statement.partitionOf() != null
-                && sharesStorage(statement.partitionOf().parent(), statement, replicas, session)) {
-            if (replicas > 0) {
-                throw DdlErrors.unsupported(
-                        "\"replicas\" of a single partition", statement.position());
-            }
-            partitions.create(statement, schemaName, session);
+        if (shared.create(statement, schemaName, replicas, session)) {
             return null;
         }
         Parentage parentage = new Parentage(indexes, session);
@@ -200,26 +194,6 @@ public final class DdlExecutor {
         return TableChanges.current(changes, bound);
     }
 
-    /// Whether a new partition goes into the shared storage of its table. That is upgraded if it cannot hold the partition.
-    private static boolean sharesStorage(
-            QualifiedName parent,
-            TableStatement.CreateTable statement,
-            int replicas,
-            DdlSession session) {
-        TableStatement.PartitionBy by = statement.partitionBy();
-        if (!statement.elements().isEmpty()
-                || replicas > 0
-                || (by != null && by.strategy().equals("hash"))) {
-            PartitionUpgrade.run(Relations.find(parent, session), session);
-        }
-        return sharesStorage(Relations.find(parent, session));
-    }
-
-    private static boolean sharesStorage(@Nullable Relation relation) {
-        return relation instanceof TablePart
-                || (relation instanceof TableDescriptor table && table.partitioning() != null);
-    }
-
     private static TableDescriptor parted(
             TableDescriptor table, TableStatement.@Nullable PartitionBy by, DdlSession session) {
         if (by == null) {
@@ -236,7 +210,7 @@ public final class DdlExecutor {
                         : table.withInheritance(
                                 Inheritance.NONE.withKey(
                                         new Inheritance.Key(parts.strategy(), parts.keys())));
-        PartitionChanges.checkKeys(parted);
+        PartitionKeys.checkKeys(parted);
         return parted;
     }
 
@@ -244,8 +218,9 @@ public final class DdlExecutor {
     /// @return the index if that build has to follow
     public @Nullable Target createIndex(
             TableStatement.CreateIndex statement, boolean isOnline, DdlSession session) {
-        if (Relations.find(statement.table(), session) instanceof TablePart part) {
-            return new PartitionIndexes(indexes, session).create(statement, part, isOnline);
+        Relation found = Relations.find(statement.table(), session);
+        if (found != null && found.isSharedPartition()) {
+            return shared.createIndex(statement, found, isOnline, session);
         }
         TableDescriptor table = table(statement.table(), session);
         if (statement.ifNotExists()) {
@@ -262,7 +237,7 @@ public final class DdlExecutor {
                     columns.add(column.last());
                 }
             }
-            PartitionChanges.checkKey(table, "UNIQUE", columns);
+            PartitionKeys.checkKey(table, "UNIQUE", columns);
         }
         return table.isPartitioned()
                 ? new TreeIndexes(indexes, session).create(statement, table, isOnline)
@@ -340,15 +315,15 @@ public final class DdlExecutor {
             return;
         }
         if (statement.actions().getFirst() instanceof AlterAction.AttachIndex attach) {
-            attachIndex(statement.name(), attach.index(), session);
+            if (!shared.attachIndex(statement.name(), attach.index(), session)) {
+                new TreeIndexes(indexes, session).attach(statement.name(), attach.index());
+            }
             return;
         }
-        upgradeFor(statement, session);
+        SharedPartitions.beforeAlter(statement, session);
         Schema before = session.changes().known();
         Relation original = Relations.find(statement.name(), session);
-        if (statement.only() && original instanceof TableDescriptor table) {
-            statement.actions().forEach(action -> OnlyClause.check(action, table, session));
-        }
+
         if (original instanceof TableDescriptor table
                 && statement.actions().stream().anyMatch(DdlExecutor::needsStrongestLock)) {
             session.changes().lockToAlter(table);
@@ -361,26 +336,21 @@ public final class DdlExecutor {
                                                 instanceof TableDescriptor table
                                         && table.column(column) != null);
         for (AlterPasses.Step step = passes.next(); step != null; step = passes.next()) {
+            if (shared.alter(statement.name(), step.actions().getFirst(), session)) {
+                continue;
+            }
             boolean found =
                     switch (step.actions().getFirst()) {
                         case AlterAction.RenameTo rename ->
                                 Renames.rename(statement.kind(), statement.name(), rename, session);
                         case AlterAction.AttachPartition attach when original != null -> {
-                            if (sharesStorage(original)) {
-                                partitions.attach(attach, statement.name(), session);
-                            } else {
-                                new Parentage(indexes, session)
-                                        .attach(table(statement.name(), session), attach);
-                            }
+                            new Parentage(indexes, session)
+                                    .attach(table(statement.name(), session), attach);
                             yield true;
                         }
                         case AlterAction.DetachPartition detach when original != null -> {
-                            if (sharesStorage(original)) {
-                                partitions.detach(detach, statement.name(), session);
-                            } else {
-                                new Parentage(indexes, session)
-                                        .detach(table(statement.name(), session), detach);
-                            }
+                            new Parentage(indexes, session)
+                                    .detach(table(statement.name(), session), detach);
                             yield true;
                         }
                         case AlterAction.SetSchema set ->
@@ -392,19 +362,6 @@ public final class DdlExecutor {
                             Views.renameColumn(view, rename, session);
                             yield true;
                         }
-                        case AlterAction.AddConstraint add
-                                when add.constraint() instanceof Constraint.Key key
-                                        && Relations.find(statement.name(), session)
-                                                instanceof TablePart part -> {
-                            new PartitionIndexes(indexes, session).addKey(key, part);
-                            yield true;
-                        }
-                        case AlterAction.DropConstraint drop
-                                when Relations.find(statement.name(), session)
-                                        instanceof TablePart part ->
-                                new PartitionIndexes(indexes, session)
-                                                .dropKey(drop.name().text(), part)
-                                        || alterTable(statement, step, before, session);
                         default -> alterTable(statement, step, before, session);
                     };
             if (!found) {
@@ -452,45 +409,13 @@ public final class DdlExecutor {
             TableStatement.AlterTable statement,
             AlterAction.DetachPartition detach,
             DdlSession session) {
-        upgradeFor(statement, session);
+        SharedPartitions.beforeAlter(statement, session);
         if (Relations.find(statement.name(), session) instanceof TableDescriptor table
                 && table.isPartitioned()) {
             return new Parentage(indexes, session).detachConcurrently(table, detach);
         }
         alterTable(statement, session);
         return List.of();
-    }
-
-    /// Shared storage cannot keep what only one partition has, and would copy rows for ATTACH and DETACH.
-    private static void upgradeFor(TableStatement.AlterTable statement, DdlSession session) {
-        Relation relation = Relations.find(statement.name(), session);
-        AlterAction first = statement.actions().getFirst();
-        if (first instanceof AlterAction.AttachPartition
-                || first instanceof AlterAction.DetachPartition
-                || statement.actions().stream()
-                        .anyMatch(each ->
-                                each instanceof AlterAction.SetRowSecurity set && set.isOn())
-                || (relation instanceof TablePart
-                        && !(first instanceof AlterAction.RenameTo
-                                || first instanceof AlterAction.SetSchema))) {
-            PartitionUpgrade.run(relation, session);
-        }
-        if (first instanceof AlterAction.AttachPartition attach && relation != null) {
-            PartitionUpgrade.run(Relations.find(attach.table(), session), session);
-        }
-    }
-
-    private void attachIndex(QualifiedName parent, QualifiedName child, DdlSession session) {
-        Schema schema = session.changes().known();
-        TableDescriptor table =
-                schema.findTableOfIndex(
-                        ObjectNames.schemaOf(parent), parent.last(), session.searchPath());
-        // The indexes that partitions in shared storage inherit are only listed.
-        if (table == null || table.partitioning() != null) {
-            new PartitionIndexes(indexes, session).attach(parent, child);
-        } else {
-            new TreeIndexes(indexes, session).attach(parent, child);
-        }
     }
 
     /// @param before the schema before the statement
@@ -709,13 +634,13 @@ public final class DdlExecutor {
 
         Map<Long, TableDescriptor> targets = new LinkedHashMap<>();
         for (TableExpression.TableReference reference : statement.tables()) {
-            if (Relations.find(reference.name(), session) instanceof TablePart part) {
-                refuseOnly(reference, part.partition().parts() != null);
-                partitions.truncate(part, session);
+            Relation found = Relations.find(reference.name(), session);
+            refuseOnly(reference, found != null && found.hasPartitionKey());
+            if (shared.truncate(found, session)) {
                 continue;
             }
             TableDescriptor table = table(reference.name(), session);
-            refuseOnly(reference, table.partitioning() != null || table.isPartitioned());
+
             if (table.query() != null) {
                 throw new QuorateException(
                         ErrorCode.WRONG_OBJECT_TYPE, "\"" + table.name() + "\" is not a table");

@@ -13,7 +13,7 @@ import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
-import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
+import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.publication.PublicationUpkeep;

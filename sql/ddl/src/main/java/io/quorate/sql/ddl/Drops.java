@@ -23,6 +23,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
+import io.quorate.sql.ddl.legacy.PartitionChanges;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -33,7 +34,7 @@ import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.ddl.table.Dependents;
 import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.ddl.table.IndexChanges;
-import io.quorate.sql.ddl.table.PartitionChanges;
+import io.quorate.sql.ddl.table.PartitionKeys;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.parse.ast.ObjectKind;
@@ -283,7 +284,7 @@ final class Drops {
     private void addIfPartitionedBy(
             TableDescriptor table, List<ColumnDescriptor> going, Schema schema, String on) {
         if (table.isPartitioned()
-                && going.stream().anyMatch(column -> PartitionChanges.isInKey(table, column.name()))
+                && going.stream().anyMatch(column -> PartitionKeys.isInKey(table, column.name()))
                 && tables.putIfAbsent(table.oid(), table) == null) {
             dependents.going(table.oid());
             dependents.add(session.described(table), on);

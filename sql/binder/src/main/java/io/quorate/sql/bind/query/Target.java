@@ -13,7 +13,6 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
@@ -100,11 +99,7 @@ public record Target(
         if (!reference.only() || named instanceof ViewDescriptor) {
             return this;
         }
-        boolean partitioned =
-                named instanceof TablePart part
-                        ? part.partition().parts() != null
-                        : table.partitioning() != null || table.isPartitioned();
-        return partitioned
+        return named.hasPartitionKey()
                 ? new Target(table, named, columns, conditions, checks, belowBarrier, true, tree)
                 : withoutInheritors();
     }
@@ -170,7 +165,7 @@ public record Target(
             rel = new Rel.Filter(rel, Exprs.and(all));
         }
         FromBinder.Item item = from.named(rel, named, columns, alias, withKey ? table : null);
-        return named instanceof TablePart ? from.withRowKey(item) : item;
+        return named.isSharedPartition() ? from.withRowKey(item) : item;
     }
 
     /// A condition that is evaluated only for the rows that no security barrier hides.

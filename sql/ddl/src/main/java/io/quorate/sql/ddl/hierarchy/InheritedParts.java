@@ -17,7 +17,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.ddl.table.IndexChanges;
-import io.quorate.sql.ddl.table.PartitionChanges;
+import io.quorate.sql.ddl.table.PartitionKeys;
 import io.quorate.sql.ddl.table.TableChanges;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -182,7 +182,7 @@ final class InheritedParts {
             TableDescriptor partition,
             boolean isOnline) {
         if (index.isDistinct()) {
-            PartitionChanges.checkKey(
+            PartitionKeys.checkKey(
                     partition,
                     index.primary() ? "PRIMARY KEY" : "UNIQUE",
                     parent.columnsOf(index).stream()

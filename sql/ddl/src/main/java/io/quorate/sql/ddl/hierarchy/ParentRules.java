@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -28,7 +27,7 @@ final class ParentRules {
                     ErrorCode.UNDEFINED_TABLE,
                     "relation \"" + String.join(".", name.parts()) + "\" does not exist");
         }
-        if (found instanceof TablePart) {
+        if (found.isSharedPartition()) {
             throw wrongType("cannot inherit from partition \"%s\"".formatted(found.name()));
         }
         if (!(found instanceof TableDescriptor table) || table.query() != null) {
@@ -38,7 +37,7 @@ final class ParentRules {
     }
 
     static void requireInheritable(TableDescriptor parent) {
-        if (parent.isPartitioned() || parent.partitioning() != null) {
+        if (parent.hasPartitionKey()) {
             throw wrongType(
                     "cannot inherit from partitioned table \"%s\"".formatted(parent.name()));
         }

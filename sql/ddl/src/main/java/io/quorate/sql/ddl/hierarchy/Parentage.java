@@ -295,9 +295,7 @@ public final class Parentage {
         if (!changes.allowsInheritance()) {
             throw ClusterFeature.INHERITANCE.refusal("INHERIT");
         }
-        if (found.inheritance().isPartition()
-                || found.isPartitioned()
-                || found.partitioning() != null) {
+        if (found.inheritance().isPartition() || found.hasPartitionKey()) {
             throw ParentRules.wrongType(
                     "cannot change inheritance of %s"
                             .formatted(

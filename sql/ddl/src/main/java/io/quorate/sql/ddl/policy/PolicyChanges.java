@@ -16,7 +16,6 @@ import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -217,7 +216,7 @@ public final class PolicyChanges {
             throw Principal.refusal(
                     "permission denied: \"" + relation.name() + "\" is a system catalog");
         }
-        if (relation instanceof TablePart && !changes.allowsRowSecurity()) {
+        if (relation.isSharedPartition() && !changes.allowsRowSecurity()) {
             throw ClusterFeature.ROW_SECURITY.refusal();
         }
         if (!(relation instanceof TableDescriptor table) || table.query() != null) {

@@ -14,10 +14,7 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.row.KeyText;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SessionFormat;
@@ -72,18 +69,17 @@ public final class RegionListing {
 
     /// The keys of a table, its indexes and its partitions; all keys for null.
     public static List<KeyRange> rangesOf(@Nullable Relation of, Schema schema) {
-        return switch (of) {
-            case null -> List.of(KeyRange.ALL);
-            case TableDescriptor table ->
-                    Hierarchy.withPartitions(table, schema).stream()
-                            .filter(each -> !each.isPartitioned())
-                            .flatMap(each -> indexesOf(each).stream())
-                            .toList();
-            case TablePart part -> indexesOf(part.table());
-            case ViewDescriptor _, SystemView _ ->
-                    throw new QuorateException(
-                            ErrorCode.WRONG_OBJECT_TYPE, "\"" + of.name() + "\" is not a table");
-        };
+        if (of == null) {
+            return List.of(KeyRange.ALL);
+        }
+        if (!(of.stored() instanceof TableDescriptor table)) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + of.name() + "\" is not a table");
+        }
+        return Hierarchy.withPartitions(table, schema).stream()
+                .filter(each -> !each.isPartitioned())
+                .flatMap(each -> indexesOf(each).stream())
+                .toList();
     }
 
     /// The table's own range begins before its first index, in a region that may hold nothing of it.

@@ -82,8 +82,6 @@ public final class Relations {
     public static TableExpression.TableReference rows(
             TableDescriptor table, @Nullable String alias) {
         return Statements.table(
-                Statements.name(table.schema(), table.name()),
-                table.partitioning() == null && !table.isPartitioned(),
-                alias);
+                Statements.name(table.schema(), table.name()), !table.hasPartitionKey(), alias);
     }
 }

@@ -122,9 +122,7 @@ final class RestoredForeignKeys {
     }
 
     private static boolean isOfPartitioned(ForeignKeyDescriptor key, TableDescriptor table) {
-        return table.isPartitioned()
-                || table.partitioning() != null
-                || table.inheritance().originOf(key.oid()) != 0;
+        return table.hasPartitionKey() || table.inheritance().originOf(key.oid()) != 0;
     }
 
     /// Before the tables are stored: nobody may go on deleting what they refer to without looking there.

@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -88,7 +87,7 @@ final class GrantTargets {
                     ErrorCode.INVALID_GRANT_OPERATION,
                     "column privileges are only valid for relations");
         }
-        if (relation instanceof TablePart) {
+        if (relation.isSharedPartition()) {
             throw DdlErrors.unsupported("a privilege on columns of a partition", name.position());
         }
         int column = Acls.column(relation, name.text());

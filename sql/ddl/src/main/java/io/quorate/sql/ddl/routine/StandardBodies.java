@@ -3,13 +3,13 @@ package io.quorate.sql.ddl.routine;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.BodyBinder;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Standard;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.StoredQuery;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -71,13 +71,16 @@ public final class StandardBodies {
                         && binder.storesBound()
                         && body.uses().stream()
                                 .noneMatch(use ->
-                                        schema.relation(use.object()) instanceof TablePart
-                                                && !(session.changes()
-                                                                .known()
-                                                                .relation(use.object())
-                                                        instanceof TablePart))
+                                        isSharedPartition(use.object(), schema)
+                                                && !isSharedPartition(
+                                                        use.object(), session.changes().known()))
                 ? ifBinds(() -> routine.withBody(binder.upgraded(body)), routine)
                 : routine;
+    }
+
+    private static boolean isSharedPartition(long oid, Schema schema) {
+        Relation found = schema.relation(oid);
+        return found != null && found.isSharedPartition();
     }
 
     /// Runs after a statement that may have changed relations or types. A text body whose names would now mean something

@@ -53,8 +53,7 @@ public final class ConstraintChanges {
         }
         builder.constraint(add.constraint());
         for (TableBuilder.Key key : builder.keys()) {
-            PartitionChanges.checkKey(
-                    table, key.primary() ? "PRIMARY KEY" : "UNIQUE", key.columns());
+            PartitionKeys.checkKey(table, key.primary() ? "PRIMARY KEY" : "UNIQUE", key.columns());
             addKey(builder, key, table, session);
         }
         if (add.constraint() instanceof Constraint.Check check) {
@@ -73,7 +72,7 @@ public final class ConstraintChanges {
             DdlSession session) {
         SchemaTransaction changes = session.changes();
         TableDescriptor target = ForeignKeys.referenced(written, found, changes.known(), session);
-        if (written.notValid() && (found.partitioning() != null || found.isPartitioned())) {
+        if (written.notValid() && found.hasPartitionKey()) {
             throw new QuorateException(
                             ErrorCode.WRONG_OBJECT_TYPE,
                             "cannot add NOT VALID foreign key on partitioned table \""

@@ -45,7 +45,7 @@ public final class ExclusionChanges {
     /// Builds the index and checks the existing rows, while writes to the table are blocked.
     public void add(Constraint.Exclude written, TableDescriptor found) {
         changes.requireIndexAttributes();
-        if (isPartitioned(found)) {
+        if (found.hasPartitionKey()) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "exclusion constraints are not supported on partitioned tables")
@@ -88,16 +88,12 @@ public final class ExclusionChanges {
 
     /// For LIKE.
     static void refuseCopyToPartitioned(IndexDescriptor index, TableDescriptor made) {
-        if (index.isExclusion() && isPartitioned(made)) {
+        if (index.isExclusion() && made.hasPartitionKey()) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "cannot create exclusion constraints on partitioned table \"%s\""
                             .formatted(made.name()));
         }
-    }
-
-    private static boolean isPartitioned(TableDescriptor table) {
-        return table.isPartitioned() || table.partitioning() != null;
     }
 
     private static void requireMethod(Constraint.Exclude written) {

@@ -53,7 +53,7 @@ final class IndexAdoption {
                             "Cannot create a primary key or unique constraint using such an index.")
                     .withPosition(key.position());
         }
-        if (table.partitioning() != null || table.isPartitioned()) {
+        if (table.hasPartitionKey()) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "ALTER TABLE / ADD CONSTRAINT USING INDEX is not supported on partitioned tables");

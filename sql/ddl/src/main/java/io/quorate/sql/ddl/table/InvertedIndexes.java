@@ -27,12 +27,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// What `USING gin` and `USING gist` add to an index: the choice and the checks of its operator classes.
-final class InvertedIndexes {
+public final class InvertedIndexes {
     private static final int COLUMNS_MAX = 32;
 
     private InvertedIndexes() {}
 
-    static boolean isAskedFor(CreateIndex statement) {
+    public static boolean isAskedFor(CreateIndex statement) {
         return statement.method().equals(OperatorClass.GIN)
                 || statement.method().equals(OperatorClass.GIST);
     }

@@ -17,7 +17,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableDraft;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
@@ -44,10 +43,8 @@ public final class LikeClause {
         this.schema = schema;
         QualifiedName name = clause.table();
         Relation found = schema.find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
-        if (found instanceof TablePart part) {
-            source = ListedTable.subtree(schema, part.table(), part.oid()).getFirst().table();
-        } else if (found instanceof TableDescriptor table) {
-            source = ListedTable.subtree(schema, table, table.oid()).getFirst().table();
+        if (found != null && found.stored() instanceof TableDescriptor table) {
+            source = ListedTable.subtree(schema, table, found.oid()).getFirst().table();
         } else if (found != null) {
             source = found;
         } else if (UserTypes.find(name, schema, session)
@@ -201,7 +198,7 @@ public final class LikeClause {
             ExclusionChanges.refuseCopyToPartitioned(index, made);
             IndexDescriptor copy =
                     indexes.copy(index, table, TableChanges.current(changes, made), false, session);
-            PartitionChanges.checkKeys(TableChanges.current(changes, made));
+            PartitionKeys.checkKeys(TableChanges.current(changes, made));
             String comment =
                     schema.comments()
                             .get(new CommentTarget(CommentTarget.RELATION, index.oid(), 0));

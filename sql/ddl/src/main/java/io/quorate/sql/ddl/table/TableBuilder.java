@@ -432,7 +432,7 @@ public final class TableBuilder {
         }
     }
 
-    static Deferral deferral(Constraint.Deferral written) {
+    public static Deferral deferral(Constraint.Deferral written) {
         return switch (written) {
             case NOT_DEFERRABLE -> Deferral.NOT_DEFERRABLE;
             case DEFERRABLE -> Deferral.INITIALLY_IMMEDIATE;
@@ -455,7 +455,7 @@ public final class TableBuilder {
 
     /// The table with the marks of the checks that [#buildChecks] has made.
     public TableDescriptor withNoInherit(TableDescriptor table) {
-        if (!noInherit.isEmpty() && (table.isPartitioned() || table.partitioning() != null)) {
+        if (!noInherit.isEmpty() && table.hasPartitionKey()) {
             throw new QuorateException(
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "cannot add NO INHERIT constraint to partitioned table \""

@@ -205,8 +205,7 @@ public final class TableChanges {
         TableDescriptor changed = table.withColumns(columns, builder.nextColumnId());
         fill(column, table, changed, session);
         for (TableBuilder.Key key : builder.keys()) {
-            PartitionChanges.checkKey(
-                    table, key.primary() ? "PRIMARY KEY" : "UNIQUE", key.columns());
+            PartitionKeys.checkKey(table, key.primary() ? "PRIMARY KEY" : "UNIQUE", key.columns());
             constraints.addKey(builder, key, current(changes, found), session);
         }
     }
@@ -276,7 +275,7 @@ public final class TableChanges {
 
     public static void dropColumn(
             String name, boolean cascade, TableDescriptor found, DdlSession session) {
-        PartitionChanges.refuseChange(found, name, "drop column");
+        PartitionKeys.refuseChange(found, name, "drop column");
         SchemaTransaction changes = session.changes();
         Dependents dependents = dependentsOf(found, name, changes.known(), session);
         dependents.judge("column " + name + " of table " + session.shown(found), cascade);

@@ -70,7 +70,7 @@ final class TypeChanges {
         SchemaTransaction changes = session.changes();
         for (AlterType action : actions) {
             refuse(action, columnOf(found, action), found, session);
-            PartitionChanges.refuseChange(found, action.column().text(), "alter column");
+            PartitionKeys.refuseChange(found, action.column().text(), "alter column");
         }
         changes.takeOver(concerned(actions, found, session));
         TableDescriptor before = TableChanges.current(changes, found);

@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
@@ -65,7 +64,7 @@ public final class LockTables {
         if (!seen.add(relation.oid())) {
             return;
         }
-        long oid = relation instanceof TablePart part ? part.table().oid() : relation.oid();
+        long oid = relation.stored().oid();
         if (!statement.nowait()) {
             locks.lock(LockTag.relation(oid), mode, Scope.TRANSACTION);
         } else if (!locks.tryLock(LockTag.relation(oid), mode, Scope.TRANSACTION)) {

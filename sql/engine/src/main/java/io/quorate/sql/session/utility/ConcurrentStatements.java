@@ -7,7 +7,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
-import io.quorate.sql.ddl.hierarchy.PartitionUpgrade;
+import io.quorate.sql.ddl.legacy.PartitionUpgrade;
 import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.ObjectNames;

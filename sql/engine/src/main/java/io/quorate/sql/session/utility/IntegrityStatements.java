@@ -15,8 +15,6 @@ import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
@@ -234,13 +232,11 @@ final class IntegrityStatements {
     }
 
     private TableDescriptor table(QualifiedName name, Schema schema) {
-        return switch (session.requireRelation(name, schema)) {
-            case TableDescriptor table -> table;
-            case TablePart part -> part.table();
-            case ViewDescriptor _, SystemView _ ->
-                    throw new QuorateException(
-                            ErrorCode.WRONG_OBJECT_TYPE,
-                            "\"" + name.last() + "\" is not a table or materialized view");
-        };
+        if (session.requireRelation(name, schema).stored() instanceof TableDescriptor table) {
+            return table;
+        }
+        throw new QuorateException(
+                ErrorCode.WRONG_OBJECT_TYPE,
+                "\"" + name.last() + "\" is not a table or materialized view");
     }
 }

@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
@@ -101,7 +100,7 @@ public final class ClassFamily {
 
     private void table(Schema schema, ListedTable listed, RowSet rows) {
         TableDescriptor table = listed.table();
-        TablePart part = listed.part();
+
         Inheritance.Key parts = listed.inheritance().key();
         Partitioning.Bound bound = listed.inheritance().bound();
         boolean hasChildren = listed.hasChildren(schema);
@@ -112,7 +111,7 @@ public final class ClassFamily {
                         table.schema(),
                         table.name(),
                         table.query() != null ? "m" : parts != null ? "p" : "r")
-                .set("reltype", part == null ? table.oid() : 0)
+                .set("reltype", listed.part() == null ? table.oid() : 0)
                 .set("relam", parts == null ? Oids.HEAP : 0)
                 .set("reltuples", rows(table))
                 .set("relhasrules", table.query() != null)
@@ -125,8 +124,7 @@ public final class ClassFamily {
                 .set("relhasindex", !visibleIndexes(table).isEmpty())
                 .set(
                         "relhastriggers",
-                        !table.triggers().isEmpty()
-                                || hasForeignKeys(schema, part == null ? table : part.table()))
+                        !table.triggers().isEmpty() || hasForeignKeys(schema, listed.stored()))
                 .set("relrowsecurity", table.rowSecurity().isEnabled())
                 .set("relforcerowsecurity", table.rowSecurity().isForced())
                 .set("relhassubclass", hasChildren)

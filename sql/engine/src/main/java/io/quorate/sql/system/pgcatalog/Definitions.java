@@ -59,10 +59,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 + (found.part().isDistinct() ? "UNIQUE " : "")
                 + "INDEX "
                 + Identifiers.quote(found.part().name())
-                + ((found.table().partitioning() != null || found.table().isPartitioned())
-                                && !pretty
-                        ? " ON ONLY "
-                        : " ON ")
+                + (found.table().hasPartitionKey() && !pretty ? " ON ONLY " : " ON ")
                 + tableName(found.table(), pretty)
                 + " USING "
                 + AccessMethods.nameOf(found.part())

@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.table;
+package io.quorate.sql.ddl.legacy;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
@@ -15,7 +16,7 @@ import io.quorate.sql.parse.ast.Name;
 import org.jspecify.annotations.Nullable;
 
 /// ALTER TABLE ONLY on a table that has partitions. They share its definition, so a change cannot leave them out.
-public final class OnlyClause {
+final class OnlyClause {
     private static final String HINT = "Do not specify the ONLY keyword.";
     private static final String ADDED = "constraint must be added to child tables too";
     private static final String REMOVED =
@@ -25,7 +26,7 @@ public final class OnlyClause {
 
     /// Refuses an action that would change the partitions too. Keys pass: a dump adds them with ONLY, and then to
     /// each partition.
-    public static void check(AlterAction action, TableDescriptor table, DdlSession session) {
+    static void check(AlterAction action, TableDescriptor table, DdlSession session) {
         Partitioning parts = table.partitioning();
         if (parts == null || parts.partitions().isEmpty()) {
             return;

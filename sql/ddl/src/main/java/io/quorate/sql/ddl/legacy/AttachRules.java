@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.table;
+package io.quorate.sql.ddl.legacy;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -18,6 +18,7 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.schema.ViewDependencies;
+import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.parse.ast.TableStatement.OnCommit;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;

@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.table;
+package io.quorate.sql.ddl.legacy;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
@@ -7,7 +7,6 @@ import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
 import io.quorate.sql.catalog.Partitioning.Partition;
@@ -21,9 +20,15 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.ddl.schema.ViewDependencies;
+import io.quorate.sql.ddl.table.ColumnChanges;
+import io.quorate.sql.ddl.table.ForeignKeys;
+import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.PartitionBounds;
+import io.quorate.sql.ddl.table.PartitionKeys;
+import io.quorate.sql.ddl.table.TableBuilder;
+import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Condition;
@@ -112,7 +117,7 @@ public final class PartitionChanges {
         long oid = meta.allocateIds(1);
         TableDescriptor changed =
                 with(now, new Partition(oid, schema, name, bound, now.columnIds(), parts));
-        checkKeys(changed);
+        PartitionKeys.checkKeys(changed);
         session.changes().put(changed);
         session.changes().temporary().setOnCommit(oid, statement.onCommit());
         rebuildKeysOfDefault(changed, now.oid(), session);
@@ -167,7 +172,7 @@ public final class PartitionChanges {
                                 bound,
                                 idsIn(now.table(), old.visibleColumns()),
                                 moved(old.partitioning(), old, now.table())));
-        checkKeys(grown);
+        PartitionKeys.checkKeys(grown);
         changes.put(grown);
         rebuildKeysOfDefault(grown, now.oid(), session);
         changes.temporary().setOnCommit(oid, changes.temporary().onCommit(old.oid()));
@@ -301,7 +306,7 @@ public final class PartitionChanges {
             if (part.parent() != parent || !(part.partition().bound() instanceof Bound.Default)) {
                 continue;
             }
-            Set<Long> own = PartitionIndexes.ownOf(Stream.of(part.partition()));
+            Set<Long> own = Partitioning.ownIndexes(Stream.of(part.partition()));
             if (table.secondary().stream()
                     .anyMatch(index -> index.unique() && own.contains(index.oid()))) {
                 PartitionHandover handover =
@@ -354,104 +359,6 @@ public final class PartitionChanges {
         refuseReferred(part, session);
         session.changes().takeOver(List.of(part.table()));
         session.change(Statements.delete(Statements.table(named(part), null), null));
-    }
-
-    /// 0A000 for a unique index that does not tell in which partition a row is, as each of them would have
-    /// one of its own in PostgreSQL.
-    public static void checkKeys(TableDescriptor table) {
-        Partitioning parts = table.partitioning();
-        Set<Long> ofPartitions =
-                parts == null ? Set.of() : PartitionIndexes.ownOf(parts.partitions().stream());
-        table.indexes().stream()
-                .filter(index ->
-                        index.unique()
-                                && !index.columnIds().isEmpty()
-                                && !ofPartitions.contains(index.oid()))
-                .forEach(index -> {
-                    List<String> names = new ArrayList<>();
-                    for (int position : table.positionsOf(index)) {
-                        names.add(table.columns().get(position).name());
-                    }
-                    checkKey(table, index.primary() ? "PRIMARY KEY" : "UNIQUE", names);
-                });
-    }
-
-    public static void checkKey(TableDescriptor table, String kind, List<String> columns) {
-        Inheritance.Key key = table.inheritance().key();
-        checkKey(
-                key == null
-                        ? table.partitioning()
-                        : new Partitioning(key.strategy(), key.keys(), List.of()),
-                table.name(),
-                kind,
-                columns);
-    }
-
-    static void checkKey(
-            @Nullable Partitioning parts, String table, String kind, List<String> columns) {
-        List<Partitioning> open = new ArrayList<>();
-        if (parts != null) {
-            open.add(parts);
-        }
-        while (!open.isEmpty()) {
-            Partitioning next = open.removeLast();
-            for (String key : next.keys()) {
-                if (!StoredExpressions.isColumn(key)) {
-                    throw new QuorateException(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "unsupported "
-                                            + kind
-                                            + " constraint with partition key definition")
-                            .withDetail(
-                                    kind
-                                            + " constraints cannot be used when partition keys include expressions.");
-                }
-                if (!columns.containsAll(StoredExpressions.columns(Parser.parseExpression(key)))) {
-                    throw new QuorateException(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "unique constraint on partitioned table must include all partitioning"
-                                            + " columns")
-                            .withDetail(
-                                    "%s constraint on table \"%s\" lacks column \"%s\" which is part of the partition key."
-                                            .formatted(
-                                                    kind,
-                                                    table,
-                                                    StoredExpressions.columns(
-                                                                    Parser.parseExpression(key))
-                                                            .iterator()
-                                                            .next()));
-                }
-            }
-            for (Partition partition : next.partitions()) {
-                if (partition.parts() != null) {
-                    open.add(partition.parts());
-                }
-            }
-        }
-    }
-
-    /// Whether a partition key of the table uses a column.
-    public static boolean isInKey(TableDescriptor table, String column) {
-        Partitioning shared = table.partitioning();
-        return (shared == null ? table.inheritance().keys() : shared.allKeys())
-                .stream().anyMatch(key -> StoredExpressions.namesColumn(key, column));
-    }
-
-    /// 42P16 where the partitions of a table need a column as it is.
-    ///
-    /// @param change as messages call it: `drop column`
-    static void refuseChange(TableDescriptor table, String column, String change) {
-        if (isInKey(table, column)) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_TABLE_DEFINITION,
-                    "cannot "
-                            + change
-                            + " \""
-                            + column
-                            + "\" because it is part of the partition key of relation \""
-                            + table.name()
-                            + "\"");
-        }
     }
 
     /// Foreign keys lead to the table as a whole: what would become of those to rows that go is not said.
@@ -549,7 +456,7 @@ public final class PartitionChanges {
         TableDescriptor changed =
                 PartitionIndexes.without(
                         replaced(table, part.parent(), rest),
-                        PartitionIndexes.ownOf(Stream.of(part.partition())));
+                        Partitioning.ownIndexes(Stream.of(part.partition())));
         session.changes().put(changed);
         return changed;
     }

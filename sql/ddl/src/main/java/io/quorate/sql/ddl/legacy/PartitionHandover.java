@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.table;
+package io.quorate.sql.ddl.legacy;
 
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.catalog.CommentTarget;
@@ -8,6 +8,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.ColumnChanges;
+import io.quorate.sql.ddl.table.IndexChanges;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

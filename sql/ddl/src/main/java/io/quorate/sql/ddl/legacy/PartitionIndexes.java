@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.table;
+package io.quorate.sql.ddl.legacy;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.PartitionIndex;
-import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
@@ -18,6 +17,13 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.ColumnChanges;
+import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.InvertedIndexes;
+import io.quorate.sql.ddl.table.PartitionKeys;
+import io.quorate.sql.ddl.table.StorageHints;
+import io.quorate.sql.ddl.table.TableBuilder;
+import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
@@ -32,7 +38,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A dump creates an index on the table, one on each partition, and attaches these. The table's index
 /// covers all rows from the start here, so attaching drops the partition's and keeps only its name.
-public final class PartitionIndexes {
+final class PartitionIndexes {
     private final IndexChanges indexes;
     private final DdlSession session;
 
@@ -51,7 +56,7 @@ public final class PartitionIndexes {
         }
     }
 
-    public PartitionIndexes(IndexChanges indexes, DdlSession session) {
+    PartitionIndexes(IndexChanges indexes, DdlSession session) {
         this.indexes = indexes;
         this.session = session;
     }
@@ -59,7 +64,7 @@ public final class PartitionIndexes {
     /// CREATE INDEX on a partition: a partial index of its table.
     ///
     /// @return as [io.quorate.sql.ddl.DdlExecutor#createIndex]
-    public @Nullable Target create(
+    @Nullable Target create(
             TableStatement.CreateIndex statement, TablePart part, boolean isOnline) {
         return create(statement, part, isOnline, PartitionIndex.Constraint.NONE);
     }
@@ -80,7 +85,7 @@ public final class PartitionIndexes {
                     statement.position());
         }
         if (statement.unique()) {
-            PartitionChanges.checkKey(
+            PartitionKeys.checkKey(
                     part.partition().parts(),
                     part.name(),
                     constraint == PartitionIndex.Constraint.PRIMARY_KEY ? "PRIMARY KEY" : "UNIQUE",
@@ -149,7 +154,7 @@ public final class PartitionIndexes {
     }
 
     /// ADD PRIMARY KEY or UNIQUE on a partition.
-    public void addKey(Constraint.Key key, TablePart part) {
+    void addKey(Constraint.Key key, TablePart part) {
         if (key.usingIndex() != null || key.nullsNotDistinct()) {
             throw DdlErrors.unsupported("this form of constraint on a partition", key.position());
         }
@@ -331,7 +336,7 @@ public final class PartitionIndexes {
     }
 
     /// DROP CONSTRAINT of a key that [#addKey] built an index for; false if there is none of that name.
-    public boolean dropKey(String name, TablePart part) {
+    boolean dropKey(String name, TablePart part) {
         for (PartitionIndex entry : part.partition().indexes()) {
             IndexDescriptor index = part.table().index(entry.index());
             if (entry instanceof PartitionIndex.Own own
@@ -350,7 +355,7 @@ public final class PartitionIndexes {
         return false;
     }
 
-    public void attach(QualifiedName parentName, QualifiedName childName) {
+    void attach(QualifiedName parentName, QualifiedName childName) {
         TablePart known = find(childName).owner().part();
         if (known != null) {
             session.changes().takeOver(List.of(known.table()));
@@ -453,20 +458,6 @@ public final class PartitionIndexes {
         throw new QuorateException(
                 ErrorCode.UNDEFINED_TABLE,
                 "relation \"" + String.join(".", name.parts()) + "\" does not exist");
-    }
-
-    /// The oids of the indexes that were created on these partitions.
-    static Set<Long> ownOf(Stream<Partitioning.Partition> partitions) {
-        return partitions
-                .flatMap(each ->
-                        Stream.concat(
-                                each.indexes().stream()
-                                        .filter(PartitionIndex.Own.class::isInstance)
-                                        .map(PartitionIndex::index),
-                                each.parts() == null
-                                        ? Stream.empty()
-                                        : ownOf(each.parts().partitions().stream()).stream()))
-                .collect(Collectors.toSet());
     }
 
     static TableDescriptor without(TableDescriptor table, Set<Long> indexes) {

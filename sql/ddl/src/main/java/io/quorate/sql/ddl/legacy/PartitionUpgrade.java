@@ -1,4 +1,4 @@
-package io.quorate.sql.ddl.hierarchy;
+package io.quorate.sql.ddl.legacy;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;

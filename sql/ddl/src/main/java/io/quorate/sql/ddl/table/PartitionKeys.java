@@ -1,0 +1,117 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Inheritance;
+import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.Partitioning.Partition;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.parse.Parser;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What a partition key demands of the unique indexes and the columns of its table.
+public final class PartitionKeys {
+    private PartitionKeys() {}
+
+    /// 0A000 for a unique index that does not tell in which partition a row is, as each of them would have
+    /// one of its own in PostgreSQL.
+    public static void checkKeys(TableDescriptor table) {
+        Partitioning parts = table.partitioning();
+        Set<Long> ofPartitions =
+                parts == null ? Set.of() : Partitioning.ownIndexes(parts.partitions().stream());
+        table.indexes().stream()
+                .filter(index ->
+                        index.unique()
+                                && !index.columnIds().isEmpty()
+                                && !ofPartitions.contains(index.oid()))
+                .forEach(index -> {
+                    List<String> names = new ArrayList<>();
+                    for (int position : table.positionsOf(index)) {
+                        names.add(table.columns().get(position).name());
+                    }
+                    checkKey(table, index.primary() ? "PRIMARY KEY" : "UNIQUE", names);
+                });
+    }
+
+    public static void checkKey(TableDescriptor table, String kind, List<String> columns) {
+        Inheritance.Key key = table.inheritance().key();
+        checkKey(
+                key == null
+                        ? table.partitioning()
+                        : new Partitioning(key.strategy(), key.keys(), List.of()),
+                table.name(),
+                kind,
+                columns);
+    }
+
+    public static void checkKey(
+            @Nullable Partitioning parts, String table, String kind, List<String> columns) {
+        List<Partitioning> open = new ArrayList<>();
+        if (parts != null) {
+            open.add(parts);
+        }
+        while (!open.isEmpty()) {
+            Partitioning next = open.removeLast();
+            for (String key : next.keys()) {
+                if (!StoredExpressions.isColumn(key)) {
+                    throw new QuorateException(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "unsupported "
+                                            + kind
+                                            + " constraint with partition key definition")
+                            .withDetail(
+                                    kind
+                                            + " constraints cannot be used when partition keys include expressions.");
+                }
+                if (!columns.containsAll(StoredExpressions.columns(Parser.parseExpression(key)))) {
+                    throw new QuorateException(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "unique constraint on partitioned table must include all partitioning"
+                                            + " columns")
+                            .withDetail(
+                                    "%s constraint on table \"%s\" lacks column \"%s\" which is part of the partition key."
+                                            .formatted(
+                                                    kind,
+                                                    table,
+                                                    StoredExpressions.columns(
+                                                                    Parser.parseExpression(key))
+                                                            .iterator()
+                                                            .next()));
+                }
+            }
+            for (Partition partition : next.partitions()) {
+                if (partition.parts() != null) {
+                    open.add(partition.parts());
+                }
+            }
+        }
+    }
+
+    /// Whether a partition key of the table uses a column.
+    public static boolean isInKey(TableDescriptor table, String column) {
+        Partitioning shared = table.partitioning();
+        return (shared == null ? table.inheritance().keys() : shared.allKeys())
+                .stream().anyMatch(key -> StoredExpressions.namesColumn(key, column));
+    }
+
+    /// 42P16 where the partitions of a table need a column as it is.
+    ///
+    /// @param change as messages call it: `drop column`
+    static void refuseChange(TableDescriptor table, String column, String change) {
+        if (isInKey(table, column)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    "cannot "
+                            + change
+                            + " \""
+                            + column
+                            + "\" because it is part of the partition key of relation \""
+                            + table.name()
+                            + "\"");
+        }
+    }
+}
