@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.sim.SimWorld;

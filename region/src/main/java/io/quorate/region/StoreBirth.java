@@ -4,7 +4,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
-import io.quorate.region.replica.RegionRecords;
+import io.quorate.region.replica.state.RegionRecords;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

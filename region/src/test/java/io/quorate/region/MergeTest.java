@@ -13,7 +13,7 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.replica.RegionRecords;
+import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
-import io.quorate.sim.Trace.Kind;
+import io.quorate.sim.scheduler.Trace.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

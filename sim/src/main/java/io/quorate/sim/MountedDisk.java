@@ -2,7 +2,9 @@ package io.quorate.sim;
 
 import io.quorate.common.env.Disk;
 import io.quorate.common.env.Tasks;
-import io.quorate.sim.Trace.Kind;
+import io.quorate.sim.scheduler.Scheduler;
+import io.quorate.sim.scheduler.Trace;
+import io.quorate.sim.scheduler.Trace.Kind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

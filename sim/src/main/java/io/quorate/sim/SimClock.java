@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.common.env.Clock;
+import io.quorate.sim.scheduler.Scheduler;
 
 /// The clocks of one machine: a monotonic one that may run too fast or too slow, and a wall clock
 /// that starts at the world's time, drifts with it and may jump.

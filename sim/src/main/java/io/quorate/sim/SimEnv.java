@@ -10,6 +10,8 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.env.usage.ResourceUse;
 import io.quorate.common.metrics.Metrics;
+import io.quorate.sim.scheduler.Incarnation;
+import io.quorate.sim.scheduler.Scheduler;
 import java.util.concurrent.locks.LockSupport;
 
 /// What one life of a simulated machine gets from its world.

@@ -3,7 +3,8 @@ package io.quorate.sim;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.sim.Trace.Kind;
+import io.quorate.sim.scheduler.Incarnation;
+import io.quorate.sim.scheduler.Trace.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// A machine of the world: a disk and clocks that last, and one life after the other of what runs on

@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.common.env.RandomSource;
+import io.quorate.sim.scheduler.Trace;
 
 /// Chance from a seed: SplitMix64. Every part of a world draws from a stream of its own, so that a
 /// draw more in one part does not change what another part gets.

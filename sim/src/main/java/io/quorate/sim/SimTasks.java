@@ -2,6 +2,9 @@ package io.quorate.sim;
 
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Tasks;
+import io.quorate.sim.scheduler.Incarnation;
+import io.quorate.sim.scheduler.Scheduler;
+import io.quorate.sim.scheduler.Timers;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -2,8 +2,8 @@ package io.quorate.raftstore.driver;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.Membership;
-import io.quorate.raftstore.raft.Entry;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.raftstore.driver;
 
 import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.GroupLog;
-import io.quorate.raftstore.raft.Entry;
+import io.quorate.raftstore.raft.message.Entry;
 import java.util.List;
 
 /// Moves the entries of one replica to the end of the store's log, so that old segments which few groups

@@ -10,7 +10,7 @@ import io.quorate.raftstore.api.ReadResult;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.placement.ReplicaProgress;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.raftstore.driver;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.RaftBatch;
 import java.util.ArrayList;

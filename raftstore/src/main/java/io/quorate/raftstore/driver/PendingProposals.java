@@ -4,7 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.raftstore.api.ProposeResult;
-import io.quorate.raftstore.raft.Entry;
+import io.quorate.raftstore.raft.message.Entry;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.quorate.raftstore.log;
 
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Entry;
+import io.quorate.raftstore.raft.message.Entry;
 import java.util.List;
 
 /// Consecutive entries of one group on their way to the log, and, once written, where they lie.

@@ -3,7 +3,7 @@ package io.quorate.raftstore.log;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.log.LogBatch.CompactItem;
 import io.quorate.raftstore.log.LogBatch.HardStateItem;
-import io.quorate.raftstore.raft.HardState;
+import io.quorate.raftstore.raft.ready.HardState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.quorate.raftstore.log;
 
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Entry;
-import io.quorate.raftstore.raft.HardState;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.ready.HardState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -4,7 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.log.LogFormat.RecordHeader;
-import io.quorate.raftstore.raft.Entry;
+import io.quorate.raftstore.raft.message.Entry;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

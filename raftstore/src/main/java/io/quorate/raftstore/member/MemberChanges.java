@@ -2,7 +2,7 @@ package io.quorate.raftstore.member;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.raftstore.api.MemberChange;
-import io.quorate.raftstore.raft.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfChange;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -10,14 +10,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Counts a store's groups incrementally, and notices changes that matter to the [Scheduler]. Owned by one thread.
+/// Counts a store's groups incrementally, and notices changes that matter to the `Scheduler`. Owned by one thread.
 final class GroupCensus {
     private final Map<GroupId, Entry> entries = new HashMap<>();
     private final SortedSet<GroupId> returnable = new TreeSet<>();
     private int replicas;
     private int leaders;
 
-    /// What a group contributes to a [StoreReport], apart from its load.
+    /// What a group contributes to a `StoreReport`, apart from its load.
     private record Entry(
             boolean isLeading,
             long term,

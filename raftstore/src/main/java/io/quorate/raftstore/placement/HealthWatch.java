@@ -17,6 +17,7 @@ import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
 import io.quorate.raftstore.placement.HealthWire.Answer;
 import io.quorate.raftstore.placement.HealthWire.Question;
+import io.quorate.raftstore.placement.report.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -11,6 +11,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.placement.report.StoreReport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

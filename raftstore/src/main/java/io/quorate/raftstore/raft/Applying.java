@@ -1,5 +1,6 @@
 package io.quorate.raftstore.raft;
 
+import io.quorate.raftstore.raft.message.Entry;
 import java.util.ArrayDeque;
 import java.util.List;
 

@@ -1,6 +1,9 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.message.EntryKind;
 import io.quorate.raftstore.raft.progress.Members;
 import java.util.List;
 

@@ -1,7 +1,9 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.raft.quorum.VoteResult;
+import io.quorate.raftstore.raft.ready.RaftRole;
 
 /// Who leads: campaigns, votes, and hand-overs as the receiver sees them.
 final class Election {

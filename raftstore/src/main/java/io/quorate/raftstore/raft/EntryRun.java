@@ -1,6 +1,8 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;

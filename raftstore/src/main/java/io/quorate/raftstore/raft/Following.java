@@ -1,5 +1,8 @@
 package io.quorate.raftstore.raft;
 
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.message.Snapshot;
+
 /// The follower's side of the log: taking over what the leader of the current term sends.
 final class Following {
     private final RaftState replica;

@@ -2,6 +2,7 @@ package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.raft.progress.Progress;
+import io.quorate.raftstore.raft.ready.RaftRole;
 
 /// What holds after every input, whatever it was; looked at from the state before it. Costs a few
 /// comparisons, and one per member when a leader commits.

@@ -1,7 +1,9 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.raft.progress.Progress;
+import io.quorate.raftstore.raft.ready.RaftRole;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

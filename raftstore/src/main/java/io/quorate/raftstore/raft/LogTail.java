@@ -1,6 +1,7 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.message.Entry;
 import java.util.ArrayList;
 import java.util.List;
 

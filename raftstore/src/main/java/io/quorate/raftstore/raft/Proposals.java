@@ -6,6 +6,11 @@ import io.quorate.raftstore.raft.ProposeOutcome.Appended;
 import io.quorate.raftstore.raft.ProposeOutcome.Forwarded;
 import io.quorate.raftstore.raft.ProposeOutcome.Reason;
 import io.quorate.raftstore.raft.ProposeOutcome.Refused;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.ready.RaftRole;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,16 @@ package io.quorate.raftstore.raft;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
+import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.raft.progress.Progress;
+import io.quorate.raftstore.raft.ready.HardState;
+import io.quorate.raftstore.raft.ready.RaftRole;
+import io.quorate.raftstore.raft.ready.Ready;
+import io.quorate.raftstore.raft.ready.SoftState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +92,7 @@ public final class Raft {
     }
 
     /// Asks for the index that must be applied before a read arriving now may be served. The answer
-    /// comes as a [ReadState] in a Ready, or never if leadership changes: the driver gives up after
+    /// comes as a `ReadState` in a Ready, or never if leadership changes: the driver gives up after
     /// a time-out of its own. All reads asked for between two Readys share one round of heartbeats.
     ///
     /// @param context comes back in the answer

@@ -16,7 +16,7 @@ import java.util.function.IntUnaryOperator;
 /// @param heartbeatTicks a leader's heartbeat interval; well below `electionTicks`
 /// @param applied the index that the state machine has applied; entries up to it are not handed out
 ///   again after a restart
-/// @param maxAppendBytes limit of the entries in one [Message.Append]; one entry always fits. Zero
+/// @param maxAppendBytes limit of the entries in one `Message.Append`; one entry always fits. Zero
 ///   sends entries one by one
 /// @param maxApplyingBytes limit of the committed entries handed out and not yet applied; one batch
 ///   always fits

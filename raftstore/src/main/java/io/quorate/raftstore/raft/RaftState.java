@@ -4,6 +4,10 @@ import io.quorate.common.check.Check;
 import io.quorate.raftstore.raft.progress.Progress;
 import io.quorate.raftstore.raft.progress.ProgressTracker;
 import io.quorate.raftstore.raft.quorum.Tally;
+import io.quorate.raftstore.raft.ready.HardState;
+import io.quorate.raftstore.raft.ready.RaftRole;
+import io.quorate.raftstore.raft.ready.ReadState;
+import io.quorate.raftstore.raft.ready.SoftState;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,8 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.ready.ReadState;
 
 /// Linearizable reads without the log (thesis, 6.4).
 ///

@@ -1,8 +1,9 @@
 package io.quorate.raftstore.raft;
 
-import io.quorate.raftstore.raft.ConfChange.Change;
-import io.quorate.raftstore.raft.ConfChange.ChangeKind;
-import io.quorate.raftstore.raft.ConfChange.Transition;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfChange.Change;
+import io.quorate.raftstore.raft.membership.ConfChange.ChangeKind;
+import io.quorate.raftstore.raft.membership.ConfChange.Transition;
 import io.quorate.raftstore.raft.progress.Members;
 import io.quorate.raftstore.raft.progress.Members.Role;
 import io.quorate.raftstore.raft.quorum.Majority;

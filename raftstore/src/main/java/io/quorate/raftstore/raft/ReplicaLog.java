@@ -1,6 +1,11 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
+import io.quorate.raftstore.raft.message.Snapshot;
+import io.quorate.raftstore.raft.ready.HardState;
+import io.quorate.raftstore.raft.ready.LogMark;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,10 @@ package io.quorate.raftstore.raft;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.message.Snapshot;
 import io.quorate.raftstore.raft.progress.Allowance;
 import io.quorate.raftstore.raft.progress.Progress;
 import java.util.List;

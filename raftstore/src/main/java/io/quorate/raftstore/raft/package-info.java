@@ -1,4 +1,4 @@
-/// The Raft algorithm as a pure state machine: inputs go in, a [Ready] comes out.
+/// The Raft algorithm as a pure state machine: inputs go in, a `Ready` comes out.
 ///
 /// One [Raft] object is one replica of one group. It knows neither clock nor disk nor network nor
 /// threads nor chance, and never logs; whoever drives it owns all of these. The driver's loop:

@@ -2,7 +2,7 @@ package io.quorate.raftstore.snapshot;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.Membership;
-import io.quorate.raftstore.raft.ConfState;
+import io.quorate.raftstore.raft.membership.ConfState;
 import java.util.List;
 
 /// The members of a group, as the core names them and as everybody else does.

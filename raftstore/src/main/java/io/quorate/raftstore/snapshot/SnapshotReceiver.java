@@ -3,7 +3,7 @@ package io.quorate.raftstore.snapshot;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.SnapshotReply;
 import io.quorate.raftstore.wire.SnapshotRequest;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;

@@ -7,7 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.SnapshotReply;
 import io.quorate.raftstore.wire.SnapshotRequest;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,7 +1,7 @@
 package io.quorate.raftstore.wire;
 
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Message;
 import java.util.List;
 
 /// What one replica of a group has to say to another, in order.

@@ -1,8 +1,8 @@
 package io.quorate.raftstore.wire;
 
 import io.quorate.common.env.Network;
-import io.quorate.raftstore.raft.Entry;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 

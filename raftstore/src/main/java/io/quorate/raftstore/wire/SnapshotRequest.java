@@ -3,7 +3,7 @@ package io.quorate.raftstore.wire;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Network;
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Message;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 

@@ -5,7 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.message.Message;
 
 /// The bytes of a [SnapshotRequest].
 final class SnapshotRequestCodec implements Codec<SnapshotRequest> {

@@ -9,8 +9,8 @@ import static io.quorate.raftstore.log.LogWorld.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Entry;
-import io.quorate.raftstore.raft.HardState;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.ready.HardState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

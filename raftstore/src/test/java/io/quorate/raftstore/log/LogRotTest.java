@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.Entry;
-import io.quorate.raftstore.raft.EntryKind;
-import io.quorate.raftstore.raft.HardState;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
+import io.quorate.raftstore.raft.ready.HardState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
-import io.quorate.raftstore.raft.HardState;
+import io.quorate.raftstore.raft.ready.HardState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

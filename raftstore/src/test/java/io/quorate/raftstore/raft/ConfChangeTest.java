@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.raftstore.raft.ConfChange.Change;
-import io.quorate.raftstore.raft.ConfChange.ChangeKind;
-import io.quorate.raftstore.raft.ConfChange.Transition;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfChange.Change;
+import io.quorate.raftstore.raft.membership.ConfChange.ChangeKind;
+import io.quorate.raftstore.raft.membership.ConfChange.Transition;
+import io.quorate.raftstore.raft.membership.ConfState;
 import io.quorate.raftstore.raft.progress.Members;
 import io.quorate.raftstore.raft.quorum.Majority;
 import java.util.ArrayList;

@@ -1,9 +1,15 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.raftstore.raft.ConfChange.Transition;
 import io.quorate.raftstore.raft.Script.Argument;
 import io.quorate.raftstore.raft.Script.Directive;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfChange.Transition;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.message.EntryKind;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.message.Snapshot;
+import io.quorate.raftstore.raft.ready.RaftRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.ready.HardState;
+import io.quorate.raftstore.raft.ready.RaftRole;
+import io.quorate.raftstore.raft.ready.Ready;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.quorate.raftstore.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

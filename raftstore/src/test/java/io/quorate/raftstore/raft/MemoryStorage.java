@@ -1,6 +1,8 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,9 +1,13 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.raftstore.raft.ConfChange.Change;
-import io.quorate.raftstore.raft.ConfChange.ChangeKind;
-import io.quorate.raftstore.raft.ConfChange.Transition;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfChange.Change;
+import io.quorate.raftstore.raft.membership.ConfChange.ChangeKind;
+import io.quorate.raftstore.raft.membership.ConfChange.Transition;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.ready.RaftRole;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,6 +3,12 @@ package io.quorate.raftstore.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
+import io.quorate.raftstore.raft.message.Snapshot;
+import io.quorate.raftstore.raft.ready.RaftRole;
+import io.quorate.raftstore.raft.ready.ReadState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,16 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.message.Snapshot;
+import io.quorate.raftstore.raft.ready.HardState;
+import io.quorate.raftstore.raft.ready.LogMark;
+import io.quorate.raftstore.raft.ready.ReadState;
+import io.quorate.raftstore.raft.ready.Ready;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

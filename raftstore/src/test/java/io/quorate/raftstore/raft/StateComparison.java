@@ -1,6 +1,7 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.raftstore.raft.Script.Directive;
+import io.quorate.raftstore.raft.membership.ConfState;
 import io.quorate.raftstore.raft.progress.Progress;
 import io.quorate.raftstore.raft.progress.ProgressTracker;
 import java.util.ArrayList;

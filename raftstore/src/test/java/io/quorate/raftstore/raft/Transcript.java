@@ -1,8 +1,11 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.raftstore.raft.ConfChange.Change;
-import io.quorate.raftstore.raft.ConfChange.ChangeKind;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfChange.Change;
+import io.quorate.raftstore.raft.membership.ConfChange.ChangeKind;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
 import io.quorate.raftstore.raft.progress.Progress;
 import io.quorate.raftstore.raft.progress.ProgressTracker;
 import java.lang.reflect.RecordComponent;

@@ -8,11 +8,11 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.raftstore.api.GroupId;
-import io.quorate.raftstore.raft.ConfState;
-import io.quorate.raftstore.raft.Entry;
-import io.quorate.raftstore.raft.EntryKind;
-import io.quorate.raftstore.raft.Message;
-import io.quorate.raftstore.raft.Snapshot;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
+import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.message.Snapshot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

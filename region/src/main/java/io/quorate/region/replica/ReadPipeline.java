@@ -30,6 +30,7 @@ import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.SpanCheck;
 import io.quorate.region.mvcc.VersionScan;
+import io.quorate.region.replica.concurrency.ReadGuard;
 import io.quorate.region.skip.DeadSpans;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.tso.api.Timestamp;

@@ -36,6 +36,10 @@ import io.quorate.region.command.WriteCommand;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.HeldLocks;
+import io.quorate.region.replica.concurrency.Latches;
+import io.quorate.region.replica.concurrency.LockWaiters;
+import io.quorate.region.replica.concurrency.ReadGuard;
+import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.split.RegionLoad;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
@@ -215,7 +219,7 @@ public final class RegionReplica {
                         instanceof RegionReply.Split;
     }
 
-    /// Another region holds its keys now. See [MergedReplicas].
+    /// Another region holds its keys now. See `MergedReplicas`.
     public void mergedAway() {
         machine.mergedAway();
         close();

@@ -11,6 +11,8 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.RowCache;
 import io.quorate.region.mvcc.RecordTimes;
+import io.quorate.region.replica.state.MergedReplicas;
+import io.quorate.region.replica.state.StoreRanges;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.List;

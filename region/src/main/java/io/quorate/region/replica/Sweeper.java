@@ -8,6 +8,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeadUpdates;
+import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.concurrent.locks.Lock;

@@ -2,8 +2,8 @@ package io.quorate.server.cli;
 
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
-import io.quorate.tools.bank.BankCluster;
-import io.quorate.tools.bank.JdbcUrls;
+import io.quorate.tools.bank.cluster.BankCluster;
+import io.quorate.tools.bank.cluster.JdbcUrls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;

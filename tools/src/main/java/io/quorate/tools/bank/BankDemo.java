@@ -2,6 +2,10 @@ package io.quorate.tools.bank;
 
 import io.quorate.tools.bank.BankConfig.TransactionMode;
 import io.quorate.tools.bank.TransferLog.Fate;
+import io.quorate.tools.bank.cluster.BankCluster;
+import io.quorate.tools.bank.cluster.JdbcUrls;
+import io.quorate.tools.bank.cluster.NodeProcesses;
+import io.quorate.tools.bank.cluster.OtherCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

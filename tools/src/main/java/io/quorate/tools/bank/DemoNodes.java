@@ -1,5 +1,6 @@
 package io.quorate.tools.bank;
 
+import io.quorate.tools.bank.cluster.BankCluster;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

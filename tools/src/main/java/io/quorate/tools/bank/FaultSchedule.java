@@ -1,6 +1,8 @@
 package io.quorate.tools.bank;
 
 import io.quorate.tools.bank.BankConfig.Outage;
+import io.quorate.tools.bank.cluster.JdbcUrls;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

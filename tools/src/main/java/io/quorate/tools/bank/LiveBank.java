@@ -1,6 +1,7 @@
 package io.quorate.tools.bank;
 
 import io.quorate.tools.bank.BankConfig.Outage;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.raftstore.raft.search;
 
-import io.quorate.raftstore.raft.Entry;
 import io.quorate.raftstore.raft.RaftStorage;
-import io.quorate.raftstore.raft.Snapshot;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.quorate.raftstore.raft.search;
 
-import io.quorate.raftstore.raft.Entry;
-import io.quorate.raftstore.raft.RaftRole;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.ready.RaftRole;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.quorate.raftstore.raft.search;
 
-import io.quorate.raftstore.raft.ConfChange;
-import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.message.Message;
 
 /// What may happen to one replica.
 sealed interface Input {

@@ -1,8 +1,8 @@
 package io.quorate.raftstore.raft.search;
 
 import io.quorate.common.check.InvariantBroken;
-import io.quorate.raftstore.raft.Message;
 import io.quorate.raftstore.raft.RaftConfig;
+import io.quorate.raftstore.raft.message.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.quorate.raftstore.raft.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.raftstore.raft.ConfState;
-import io.quorate.raftstore.raft.RaftRole;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.ready.RaftRole;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.quorate.raftstore.raft.search;
 
-import io.quorate.raftstore.raft.ConfState;
-import io.quorate.raftstore.raft.Entry;
-import io.quorate.raftstore.raft.RaftRole;
+import io.quorate.raftstore.raft.membership.ConfState;
+import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.ready.RaftRole;
 import java.util.List;
 
 /// What the safety properties look at in one replica.

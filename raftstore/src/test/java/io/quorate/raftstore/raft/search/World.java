@@ -1,7 +1,7 @@
 package io.quorate.raftstore.raft.search;
 
-import io.quorate.raftstore.raft.ConfChange;
-import io.quorate.raftstore.raft.ConfState;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

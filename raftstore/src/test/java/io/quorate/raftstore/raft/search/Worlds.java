@@ -1,11 +1,11 @@
 package io.quorate.raftstore.raft.search;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.raftstore.raft.ConfChange;
-import io.quorate.raftstore.raft.ConfChange.Change;
-import io.quorate.raftstore.raft.ConfChange.ChangeKind;
-import io.quorate.raftstore.raft.ConfChange.Transition;
-import io.quorate.raftstore.raft.ConfState;
+import io.quorate.raftstore.raft.membership.ConfChange;
+import io.quorate.raftstore.raft.membership.ConfChange.Change;
+import io.quorate.raftstore.raft.membership.ConfChange.ChangeKind;
+import io.quorate.raftstore.raft.membership.ConfChange.Transition;
+import io.quorate.raftstore.raft.membership.ConfState;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -9,7 +9,7 @@ import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import java.util.ArrayList;
 import java.util.List;
 

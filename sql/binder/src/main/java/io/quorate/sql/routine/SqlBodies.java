@@ -4,8 +4,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.RoutineDescriptor;
-import io.quorate.sql.parse.ParsedStatement;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.source.ParsedStatement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

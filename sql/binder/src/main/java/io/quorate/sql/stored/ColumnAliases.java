@@ -11,7 +11,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableExpression.Join;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -8,7 +8,7 @@ import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;

@@ -6,10 +6,10 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Statements;
+import io.quorate.sql.parse.ast.build.Trees;
 import java.util.List;
 
 /// The query in which the condition of a policy is stored: `SELECT true FROM ONLY table WHERE condition`.

@@ -16,7 +16,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.version.ClusterFeature;
-import io.quorate.sql.parse.ast.ObjectKind;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

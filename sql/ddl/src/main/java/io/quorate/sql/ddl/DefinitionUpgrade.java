@@ -25,7 +25,7 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;

@@ -15,8 +15,8 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.AlterAction;
-import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.List;
 import java.util.Objects;
 

@@ -33,7 +33,7 @@ public final class Comparison {
     }
 
     /// How many queries exceeded a `statement_timeout` that the caller has set on Quorate. They are not compared.
-    int timedOut() {
+    public int timedOut() {
         return timedOut;
     }
 

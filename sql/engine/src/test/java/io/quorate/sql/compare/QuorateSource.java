@@ -24,14 +24,14 @@ public final class QuorateSource implements Answer.Source {
     }
 
     /// For a planner that is told of large tables. A [LoneNode] has no regions for stages to read.
-    static QuorateSource withoutStages(QuorateSql engine) {
+    public static QuorateSource withoutStages(QuorateSql engine) {
         QuorateSource source = new QuorateSource(engine);
         assertThat(source.ask("SET distributed_queries = off")).isInstanceOf(Answer.Rows.class);
         return source;
     }
 
     /// An engine over an empty database.
-    static QuorateSource overNothing() {
+    public static QuorateSource overNothing() {
         return new QuorateSource(new LoneNode().engine());
     }
 

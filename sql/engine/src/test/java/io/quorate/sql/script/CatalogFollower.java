@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Knows the schema as another node does, which reads only what changed.
-final class CatalogFollower {
+public final class CatalogFollower {
     private final MemoryStore transactions;
     private final CatalogStore store = new CatalogStore(new NoViews());
     private @Nullable Catalog known;
@@ -25,13 +25,13 @@ final class CatalogFollower {
         this.transactions = transactions;
     }
 
-    Catalog follow() {
+    public Catalog follow() {
         Catalog read = read(transaction -> store.load(transaction, known));
         known = read;
         return read;
     }
 
-    void expectAllOfIt() {
+    public void expectAllOfIt() {
         Catalog stored = read(store::load);
         Catalog followed = follow();
         assertThat(followed.version()).isEqualTo(stored.version());

@@ -71,15 +71,15 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
         silentNodes = count;
     }
 
-    void setClusterVersion(int version) {
+    public void setClusterVersion(int version) {
         clusterVersion = version;
     }
 
-    MemoryStore store() {
+    public MemoryStore store() {
         return store;
     }
 
-    CatalogFollower follower() {
+    public CatalogFollower follower() {
         return new CatalogFollower(store);
     }
 

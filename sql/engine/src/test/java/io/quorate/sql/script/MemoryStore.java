@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Transactions over one sorted map: each sees what is committed and its own writes, and nothing ever
 /// conflicts.
-final class MemoryStore implements TransactionManager {
+public final class MemoryStore implements TransactionManager {
     /// So small that most tables take several.
     private static final int PROGRAM_ROWS = 5;
 
@@ -45,7 +45,7 @@ final class MemoryStore implements TransactionManager {
     private final ThreadLocal<LongAdder> reads = ThreadLocal.withInitial(LongAdder::new);
 
     /// How many keys and ranges this thread has asked for, with or without rows.
-    long reads() {
+    public long reads() {
         return reads.get().sum();
     }
 

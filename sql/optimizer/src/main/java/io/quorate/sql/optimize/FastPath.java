@@ -7,7 +7,7 @@ import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.cost.CostedPlan;
 import io.quorate.sql.optimize.metadata.Metadata;
-import io.quorate.sql.optimize.physical.PlanBuilder;
+import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.range.AccessPath;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.range.TableRead;

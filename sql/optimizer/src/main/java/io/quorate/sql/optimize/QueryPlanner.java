@@ -14,7 +14,7 @@ import io.quorate.sql.optimize.metadata.StatementScope;
 import io.quorate.sql.optimize.normalize.QueryNormalizer;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
-import io.quorate.sql.optimize.physical.PlanBuilder;
+import io.quorate.sql.optimize.physical.operator.PlanBuilder;
 import io.quorate.sql.optimize.rel.ToCalcite;
 import io.quorate.sql.optimize.rewrite.GroupedQuery;
 import io.quorate.sql.optimize.rewrite.Rewriter;

@@ -9,6 +9,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.Window;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.KeywordClass;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;

@@ -15,6 +15,7 @@ import io.quorate.sql.parse.ast.OperatorName;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.With;
+import io.quorate.sql.parse.cursor.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -17,6 +17,7 @@ import io.quorate.sql.parse.ast.TableExpression.TableFunction;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import io.quorate.sql.parse.ast.TableExpression.TableSample;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;

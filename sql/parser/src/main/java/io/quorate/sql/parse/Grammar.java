@@ -1,5 +1,9 @@
 package io.quorate.sql.parse;
 
+import io.quorate.sql.parse.cursor.Names;
+import io.quorate.sql.parse.cursor.SystemTimes;
+import io.quorate.sql.parse.cursor.Tokens;
+
 /// The parsers of one text, which call each other: an expression holds queries, a query holds
 /// expressions. Each knows one part of the grammar and reads from the same tokens.
 final class Grammar {

@@ -1,8 +1,9 @@
 package io.quorate.sql.parse;
 
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
+import io.quorate.sql.parse.cursor.Tokens;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

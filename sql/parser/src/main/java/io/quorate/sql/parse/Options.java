@@ -1,6 +1,7 @@
 package io.quorate.sql.parse;
 
 import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.List;

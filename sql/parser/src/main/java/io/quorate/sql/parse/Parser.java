@@ -6,7 +6,10 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.TokenKind;
+import io.quorate.sql.parse.source.ParsedStatement;
+import io.quorate.sql.parse.source.PasswordText;
 import java.util.ArrayList;
 import java.util.List;
 

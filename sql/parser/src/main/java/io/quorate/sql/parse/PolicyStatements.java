@@ -8,6 +8,7 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.cursor.Tokens;
 import java.util.List;
 
 /// CREATE and ALTER POLICY, and the actions of ALTER TABLE on row-level security.

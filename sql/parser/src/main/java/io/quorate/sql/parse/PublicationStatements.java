@@ -3,13 +3,14 @@ package io.quorate.sql.parse;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.ObjectStatement.PublishedObjects;
 import io.quorate.sql.parse.ast.ObjectStatement.PublishedTable;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
+import io.quorate.sql.parse.cursor.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 

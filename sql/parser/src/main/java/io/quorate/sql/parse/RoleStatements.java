@@ -1,7 +1,6 @@
 package io.quorate.sql.parse;
 
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -11,6 +10,8 @@ import io.quorate.sql.parse.ast.RoleStatement.Privilege;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;

@@ -4,7 +4,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
@@ -17,6 +16,8 @@ import io.quorate.sql.parse.ast.RoutineCommand.StandardBody;
 import io.quorate.sql.parse.ast.RoutineCommand.WrittenType;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
@@ -295,7 +296,7 @@ final class RoutineStatements {
 
     private Statement bodyStatement() {
         return tokens.accept("return")
-                ? io.quorate.sql.parse.ast.Statements.selectValues(
+                ? io.quorate.sql.parse.ast.build.Statements.selectValues(
                         List.of(grammar.expressions.expression()))
                 : grammar.statements.statement();
     }

@@ -13,6 +13,7 @@ import io.quorate.sql.parse.ast.TransactionStatement.Isolation;
 import io.quorate.sql.parse.ast.TransactionStatement.Modes;
 import io.quorate.sql.parse.ast.TransactionStatement.TwoPhaseKind;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.List;

@@ -1,7 +1,8 @@
 package io.quorate.sql.parse;
 
-import io.quorate.sql.parse.ast.Persistence;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.kind.Persistence;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.Locale;

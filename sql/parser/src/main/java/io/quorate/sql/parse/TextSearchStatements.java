@@ -2,11 +2,12 @@ package io.quorate.sql.parse;
 
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.ObjectStatement.MappingChange;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.List;
 

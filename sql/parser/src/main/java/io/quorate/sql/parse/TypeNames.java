@@ -5,6 +5,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.TypeName.IntervalFields;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;

@@ -13,6 +13,7 @@ import io.quorate.sql.parse.ast.UtilityStatement.CopyEnd;
 import io.quorate.sql.parse.ast.UtilityStatement.CopySource;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
 import io.quorate.sql.parse.ast.UtilityStatement.VacuumTarget;
+import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;

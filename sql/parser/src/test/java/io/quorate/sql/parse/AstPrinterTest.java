@@ -9,6 +9,7 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.parse.source.ParsedStatement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.quorate.sql.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.parse.source.ParsedStatement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /// Gives tests the one [TestCluster] of the run, started for the first that asks and closed by JUnit
 /// after the last.
-final class ClusterExtension implements ParameterResolver {
+public final class ClusterExtension implements ParameterResolver {
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         return parameter.getParameter().getType() == TestCluster.class;

@@ -11,7 +11,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /// Three nodes and the ways to reach them.
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
 
     private final QuorateCluster cluster;
@@ -27,17 +27,17 @@ final class TestCluster implements AutoCloseable {
         ports = List.of(cluster.port(1), cluster.port(2), cluster.port(3));
     }
 
-    List<Integer> ports() {
+    public List<Integer> ports() {
         return ports;
     }
 
     /// Of the first node.
-    String url() {
+    public String url() {
         return url(HOST + ":" + ports.getFirst());
     }
 
     /// Of several hosts, in the order given.
-    String url(List<Integer> hostPorts) {
+    public String url(List<Integer> hostPorts) {
         return url(
                 hostPorts.stream().map(port -> HOST + ":" + port).collect(Collectors.joining(",")));
     }
@@ -46,16 +46,16 @@ final class TestCluster implements AutoCloseable {
         return "jdbc:postgresql://" + hosts + "/quorate";
     }
 
-    Connection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         return connect(Map.of());
     }
 
     /// @param properties the driver's
-    Connection connect(Map<String, String> properties) throws SQLException {
+    public Connection connect(Map<String, String> properties) throws SQLException {
         return connect(url(), properties);
     }
 
-    Connection connect(String url, Map<String, String> properties) throws SQLException {
+    public Connection connect(String url, Map<String, String> properties) throws SQLException {
         Properties all = new Properties();
         all.setProperty("user", "quorate");
         all.putAll(properties);

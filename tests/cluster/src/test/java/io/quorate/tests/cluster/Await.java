@@ -22,7 +22,7 @@ public final class Await {
         until(what, DEADLINE_SECONDS, condition);
     }
 
-    static void until(String what, long seconds, Condition condition) {
+    public static void until(String what, long seconds, Condition condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         SQLException last = null;
         while (System.nanoTime() < deadline) {

@@ -11,7 +11,7 @@ import io.quorate.server.backup.JobContext;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

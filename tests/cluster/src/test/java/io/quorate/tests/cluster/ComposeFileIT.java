@@ -2,8 +2,8 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.tools.bank.FreePorts;
-import io.quorate.tools.bank.JdbcUrls;
+import io.quorate.tools.bank.cluster.FreePorts;
+import io.quorate.tools.bank.cluster.JdbcUrls;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.tools.bank.FreePorts;
-import io.quorate.tools.bank.JdbcUrls;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.FreePorts;
+import io.quorate.tools.bank.cluster.JdbcUrls;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,8 +1,8 @@
 package io.quorate.tests.cluster;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.tools.bank.JdbcUrls;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.JdbcUrls;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

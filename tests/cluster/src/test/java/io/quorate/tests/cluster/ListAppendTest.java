@@ -7,7 +7,7 @@ import io.quorate.sim.check.Anomaly;
 import io.quorate.sim.check.ListAppendChecker;
 import io.quorate.sim.check.Operation;
 import io.quorate.sim.check.Transaction;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

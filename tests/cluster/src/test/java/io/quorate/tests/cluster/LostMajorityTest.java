@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.tools.bank.FreePorts;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.FreePorts;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;

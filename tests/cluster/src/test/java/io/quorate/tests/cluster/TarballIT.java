@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.quorate.tools.bank.FreePorts;
-import io.quorate.tools.bank.JdbcUrls;
+import io.quorate.tools.bank.cluster.FreePorts;
+import io.quorate.tools.bank.cluster.JdbcUrls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /// Changes a cluster's membership through whichever node answers, and tries again until a change is made. Its methods
 /// block a thread of the world.
-final class Administrator {
+public final class Administrator {
     private static final long ATTEMPT_NANOS = 12_000_000_000L;
     private static final long PAUSE_NANOS = 200_000_000L;
     private static final int REPLICAS = 3;
@@ -26,14 +26,14 @@ final class Administrator {
     private final Cluster cluster;
     private final SimRandom random;
 
-    Administrator(SimWorld world, Cluster cluster) {
+    public Administrator(SimWorld world, Cluster cluster) {
         this.world = world;
         this.cluster = cluster;
         random = world.random("administrator");
     }
 
     /// Has the cluster admit a spare machine, which must get its own number as its id.
-    void join(NodeId spare) {
+    public void join(NodeId spare) {
         ClusterMap map =
                 insist(node -> {
                     NodeRegistry registry = node.tso().registry();
@@ -45,7 +45,7 @@ final class Administrator {
     }
 
     /// Waits for enough live nodes, too.
-    void decommission(NodeId leaving) {
+    public void decommission(NodeId leaving) {
         insist(node -> {
             node.tso().registry().decommission(leaving, REPLICAS);
             return true;

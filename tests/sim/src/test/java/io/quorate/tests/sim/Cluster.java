@@ -105,12 +105,12 @@ public final class Cluster {
 
     /// @param zones among which the nodes are dealt out
     /// @param engines may wrap each node's engine
-    record Layout(
+    public record Layout(
             PlacementConfig placement,
             int zones,
             SplitConfig split,
             BiFunction<Env, StorageEngine, StorageEngine> engines) {
-        Layout(PlacementConfig placement, int zones, SplitConfig split) {
+        public Layout(PlacementConfig placement, int zones, SplitConfig split) {
             this(placement, zones, split, (_, engine) -> engine);
         }
     }
@@ -118,15 +118,15 @@ public final class Cluster {
     /// Rules switched off on purpose, to show that the judges notice.
     ///
     /// @param trustNewDisks take a node with a new disk for one that never had another
-    record Switches(
+    public record Switches(
             FaultSwitches log,
             RegionFaults regions,
             TxnFaults transactions,
             boolean trustNewDisks) {
-        static final Switches NONE =
+        public static final Switches NONE =
                 new Switches(FaultSwitches.NONE, RegionFaults.NONE, TxnFaults.NONE);
 
-        Switches(FaultSwitches log, RegionFaults regions, TxnFaults transactions) {
+        public Switches(FaultSwitches log, RegionFaults regions, TxnFaults transactions) {
             this(log, regions, transactions, false);
         }
     }
@@ -134,7 +134,7 @@ public final class Cluster {
     /// One life of a node, as its clients use it.
     public record Node(
             Env env, RaftStore raft, TsoNode tso, RegionRouter router, Transactions transactions) {
-        NodeId id() {
+        public NodeId id() {
             return env.node();
         }
     }
@@ -163,13 +163,13 @@ public final class Cluster {
 
     /// Starts the nodes. `clients` is called in each life of each, once the node is open, and starts
     /// what uses it there.
-    Cluster(SimWorld world, Switches switches, Consumer<Node> clients) {
+    public Cluster(SimWorld world, Switches switches, Consumer<Node> clients) {
         this(world, switches, SplitConfig.STANDARD, clients);
     }
 
     /// Limits that make regions split and merge all the time for every third seed, so that even a short run has one;
     /// else the standard ones.
-    static SplitConfig drawSplits(SimWorld world) {
+    public static SplitConfig drawSplits(SimWorld world) {
         SimRandom random = world.random("splits");
         return world.seed() % 3 == 1
                 ? new SplitConfig(
@@ -180,11 +180,11 @@ public final class Cluster {
                 : SplitConfig.STANDARD;
     }
 
-    Cluster(SimWorld world, Switches switches, SplitConfig split, Consumer<Node> clients) {
+    public Cluster(SimWorld world, Switches switches, SplitConfig split, Consumer<Node> clients) {
         this(world, switches, new Layout(PlacementConfig.STANDARD, 1, split), clients);
     }
 
-    Cluster(SimWorld world, Switches switches, Layout layout, Consumer<Node> clients) {
+    public Cluster(SimWorld world, Switches switches, Layout layout, Consumer<Node> clients) {
         this.world = world;
         this.layout = layout;
         SimRandom random = world.random("cluster");
@@ -209,23 +209,23 @@ public final class Cluster {
     }
 
     /// Starts a machine, on which a node opens once it is [#admitted].
-    void addSpare(NodeId node) {
+    public void addSpare(NodeId node) {
         storages.put(node, new MemoryStorage());
         world.machine(node).start(this::start);
     }
 
     /// What the node's engine has made durable.
-    MemoryStorage storageOf(NodeId node) {
+    public MemoryStorage storageOf(NodeId node) {
         return Check.present(storages.get(node), "every node has a storage");
     }
 
     /// Of the node's present life.
-    RegionStore regionsOf(NodeId node) {
+    public RegionStore regionsOf(NodeId node) {
         return Check.present(stores.get(node), "a node that is used has opened");
     }
 
     /// Has each node's placement ask that function for its policy.
-    void replicateBy(Function<NodeId, @Nullable ReplicaPolicy> policyOfNode) {
+    public void replicateBy(Function<NodeId, @Nullable ReplicaPolicy> policyOfNode) {
         policies = policyOfNode;
     }
 
@@ -246,7 +246,7 @@ public final class Cluster {
                 .sum();
     }
 
-    void admitted(NodeId node, ClusterMap map) {
+    public void admitted(NodeId node, ClusterMap map) {
         firstMaps.put(node, map);
     }
 
@@ -272,7 +272,7 @@ public final class Cluster {
     }
 
     /// Kills a node for good. Its machine stays up for faults, but runs nothing.
-    void retire(NodeId node) {
+    public void retire(NodeId node) {
         SimMachine machine = world.machine(node);
         if (retired.add(node) && machine.up()) {
             machine.kill();
@@ -282,12 +282,12 @@ public final class Cluster {
     }
 
     /// The nodes that are open in the present life of their machine.
-    List<Node> running() {
+    public List<Node> running() {
         return nodes.values().stream().filter(node -> world.machine(node.id()).up()).toList();
     }
 
     /// The machine of a node starts again with another disk.
-    void loseDisk(SimMachine machine) {
+    public void loseDisk(SimMachine machine) {
         machine.losePower();
         machine.disk().wipe();
         nodes.remove(machine.node());
@@ -296,7 +296,7 @@ public final class Cluster {
     }
 
     /// Copies the disk of a node, as a snapshot of its machine does. The result starts the node from that copy.
-    Runnable copyDisk(NodeId node) {
+    public Runnable copyDisk(NodeId node) {
         SimMachine machine = world.machine(node);
         Runnable restoreFiles = machine.disk().snapshot();
         MemoryStorage storage =
@@ -311,7 +311,7 @@ public final class Cluster {
     }
 
     /// Every node votes in every group, as far as they know.
-    boolean isWhole() {
+    public boolean isWhole() {
         return isOpen()
                 && nodes.values().stream().map(Cluster::votes).distinct().count() == 1
                 && nodes.values().stream().allMatch(node -> votes(node) > 1)
@@ -343,7 +343,7 @@ public final class Cluster {
     }
 
     /// The first groups, as the node's replicas see them.
-    static List<GroupStatus> groupsOf(Node node) {
+    public static List<GroupStatus> groupsOf(Node node) {
         List<GroupStatus> groups = new ArrayList<>();
         for (long group = 1; group <= GROUPS_TOLD; group++) {
             RaftGroup replica = node.raft().group(new GroupId(group));
@@ -355,14 +355,14 @@ public final class Cluster {
     }
 
     /// How many versions that nobody could see any more the nodes deleted in their present lives.
-    long swept() {
+    public long swept() {
         return nodes.values().stream()
                 .mapToLong(node -> metric(node, "quorate_region_swept_versions_total"))
                 .sum();
     }
 
     /// How many splits by size or load the nodes made, also before they were restarted.
-    long automaticSplits() {
+    public long automaticSplits() {
         return everCounted("quorate_region_size_splits_total")
                 + everCounted("quorate_region_load_splits_total");
     }

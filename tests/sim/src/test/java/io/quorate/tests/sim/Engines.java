@@ -53,7 +53,7 @@ public final class Engines {
         engines.put(node.id(), engine);
     }
 
-    QuorateSql of(NodeId node) {
+    public QuorateSql of(NodeId node) {
         return Check.present(engines.get(node), "a node that is used has an engine");
     }
 
@@ -62,12 +62,12 @@ public final class Engines {
         return Check.present(graveyards.get(node), "a node that is used has an engine");
     }
 
-    @Nullable ReplicaPolicy policyOf(NodeId node) {
+    public @Nullable ReplicaPolicy policyOf(NodeId node) {
         QuorateSql engine = engines.get(node);
         return engine == null ? null : engine.replicaPolicy();
     }
 
-    MergePolicy mergePolicyOf(NodeId node) {
+    public MergePolicy mergePolicyOf(NodeId node) {
         QuorateSql engine = engines.get(node);
         return engine == null ? (_, _, _) -> false : engine.mergePolicy();
     }

@@ -58,8 +58,8 @@ public final class SeedRunner {
     }
 
     /// The outcome of each of the first seeds is what the main method of that class prints for it in another JVM.
-    static void assertRepeatsInAnotherJvm(Class<?> main, int seeds, LongFunction<Object> outcome)
-            throws IOException {
+    public static void assertRepeatsInAnotherJvm(
+            Class<?> main, int seeds, LongFunction<Object> outcome) throws IOException {
         List<String> here = new ArrayList<>();
         List<String> there =
                 SecondJvm.run(

@@ -134,7 +134,7 @@ public final class SqlConversation implements AutoCloseable {
     }
 
     /// From any thread: ends the statement that runs.
-    void cancel() {
+    public void cancel() {
         session.cancel();
     }
 

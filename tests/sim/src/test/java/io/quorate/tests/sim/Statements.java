@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Set;
 
 /// How every client of transactions begins them, runs their statements and takes their errors.
-final class Statements {
+public final class Statements {
     /// A single statement, run again from its beginning on a conflict.
-    static final TransactionOptions AUTOCOMMIT =
+    public static final TransactionOptions AUTOCOMMIT =
             options(Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, true);
 
-    static final TransactionOptions SNAPSHOT =
+    public static final TransactionOptions SNAPSHOT =
             options(Isolation.REPEATABLE_READ, LockMode.PESSIMISTIC, false);
 
-    static final List<TransactionOptions> KINDS =
+    public static final List<TransactionOptions> KINDS =
             List.of(
                     options(Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false),
                     SNAPSHOT,
@@ -45,7 +45,7 @@ final class Statements {
     private Statements() {}
 
     /// Runs a statement, again on a newer snapshot if a row is newer than the one it has.
-    static void run(Transaction transaction, Runnable body) {
+    public static void run(Transaction transaction, Runnable body) {
         transaction.beginStatement();
         for (int tries = 1; ; tries++) {
             try {
@@ -62,7 +62,7 @@ final class Statements {
     }
 
     /// Tries a step again: a cluster that has just started, or lost a node, has no leaders yet.
-    static void patiently(Env env, Runnable step) {
+    public static void patiently(Env env, Runnable step) {
         for (int tries = 1; ; tries++) {
             try {
                 step.run();
@@ -76,12 +76,12 @@ final class Statements {
         }
     }
 
-    static boolean isUnknown(QuorateException error) {
+    public static boolean isUnknown(QuorateException error) {
         return error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN;
     }
 
     /// Throws if it is an error that no client should get here.
-    static void checkAborted(QuorateException error) {
+    public static void checkAborted(QuorateException error) {
         if (!ABORTS.contains(error.code())) {
             throw new AssertionError("a client gets " + error.code(), error);
         }

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /// Does the same kind of thing again and again on a thread of a node, until told to stop or until the
 /// node dies.
-final class Worker {
+public final class Worker {
     private final SimWorld world;
     private final Env env;
     private final String name;
@@ -19,7 +19,7 @@ final class Worker {
     private boolean stopped;
 
     /// `work` does it once and says whether that succeeded.
-    Worker(SimWorld world, Env env, String name, long thinkNanosMax, BooleanSupplier work) {
+    public Worker(SimWorld world, Env env, String name, long thinkNanosMax, BooleanSupplier work) {
         this.world = world;
         this.env = env;
         this.name = name;

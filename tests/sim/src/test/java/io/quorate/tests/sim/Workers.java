@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The workers of the newest life of each node, through the faults of a run and past them.
-final class Workers {
+public final class Workers {
     private static final Duration FAULTS_END_WITHIN = Duration.ofMinutes(1);
 
     /// So soon after the last fault every worker of every node gets on: a lock of a dead client holds
@@ -26,29 +26,29 @@ final class Workers {
     private final FaultPlan plan;
     private final Map<NodeId, List<Worker>> byNode = new TreeMap<>();
 
-    Workers(SimWorld world, FaultPlan plan) {
+    public Workers(SimWorld world, FaultPlan plan) {
         this.world = world;
         this.plan = plan;
     }
 
     /// Those of the node's newest life take the place of those that died.
-    void started(NodeId node, List<Worker> workers) {
+    public void started(NodeId node, List<Worker> workers) {
         byNode.put(node, workers);
     }
 
     /// The node is gone for good.
-    void forget(NodeId node) {
+    public void forget(NodeId node) {
         byNode.remove(node);
     }
 
     /// Makes the faults while they work, awaits that each gets on, stops them. Returns how many faults
     /// there were.
-    int workThroughFaults() {
+    public int workThroughFaults() {
         return workThroughFaults(Cluster.NODES, () -> {});
     }
 
     /// @param afterFaults run while the workers go on
-    int workThroughFaults(List<NodeId> machines, Runnable afterFaults) {
+    public int workThroughFaults(List<NodeId> machines, Runnable afterFaults) {
         occupyProcessors(machines);
         Faults faults = new Faults(world, machines, plan);
         faults.start();

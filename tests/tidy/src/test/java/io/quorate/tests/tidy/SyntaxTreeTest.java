@@ -116,7 +116,7 @@ class SyntaxTreeTest {
         Set<String> reads = new TreeSet<>();
         for (ClassModel type : sqlClasses()) {
             String home = type.thisClass().asSymbol().packageName();
-            if (home.equals(TREE)) {
+            if (home.startsWith(TREE)) {
                 tree.add(type);
             } else if (!home.startsWith(PARSER) && !home.equals(DEPARSER)) {
                 reads.addAll(ComponentReads.in(type));

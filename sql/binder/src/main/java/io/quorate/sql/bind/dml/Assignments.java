@@ -7,7 +7,6 @@ import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
-import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;

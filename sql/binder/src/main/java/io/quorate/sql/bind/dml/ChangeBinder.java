@@ -12,7 +12,6 @@ import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.Selection;
 import io.quorate.sql.bind.query.Selection.Output;
 import io.quorate.sql.bind.query.Target;
-import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Place;

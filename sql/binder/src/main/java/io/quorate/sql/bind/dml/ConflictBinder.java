@@ -15,7 +15,6 @@ import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
-import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.resolve.PatternClasses;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;

@@ -15,7 +15,6 @@ import io.quorate.sql.bind.query.Selection;
 import io.quorate.sql.bind.query.Selection.Output;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
-import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;

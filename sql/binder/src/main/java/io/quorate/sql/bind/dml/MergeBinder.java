@@ -11,7 +11,6 @@ import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.Target;
-import io.quorate.sql.bind.query.TargetNames;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
@@ -26,7 +25,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,7 +5,6 @@ import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.Partitions;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.Target;
-import io.quorate.sql.bind.query.ViewTargets;
 import io.quorate.sql.bind.routine.TransitionTables;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;

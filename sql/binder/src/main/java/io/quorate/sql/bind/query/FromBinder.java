@@ -11,7 +11,6 @@ import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.TableTree;
-import io.quorate.sql.bind.query.RowLocks.Lock;
 import io.quorate.sql.bind.routine.TransitionTables;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
@@ -19,6 +18,8 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.CommonTableDefinition;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.RowLocks;
+import io.quorate.sql.bind.scope.RowLocks.Lock;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.ColumnDescriptor;
@@ -37,8 +38,8 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.type.SqlType;
@@ -79,7 +80,7 @@ public final class FromBinder {
             this(rel, tables, columns, List.of(), List.of());
         }
 
-        Item withNames(List<Scope.Table> newTables, List<Scope.Column> newColumns) {
+        public Item withNames(List<Scope.Table> newTables, List<Scope.Column> newColumns) {
             return new Item(rel, newTables, newColumns, lateral, locks);
         }
 

@@ -15,7 +15,7 @@ import io.quorate.sql.catalog.PolicyDescriptor.Command;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.PolicyConditions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

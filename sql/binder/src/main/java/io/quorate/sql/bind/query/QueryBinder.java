@@ -20,6 +20,7 @@ import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.RowLocks;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.ResolvedOperator;

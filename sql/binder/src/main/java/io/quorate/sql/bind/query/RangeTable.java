@@ -23,13 +23,13 @@ import java.util.function.Function;
 
 /// The items of FROM in stored queries: records them when a query is defined, and restores their names
 /// when it is used.
-final class RangeTable {
+public final class RangeTable {
     private RangeTable() {}
 
     /// A relation with the columns and names that it had when the query being bound was stored.
     ///
     /// @param scan binds the relation as it is now
-    static Item restored(
+    public static Item restored(
             Binding binding,
             TableReference reference,
             Relation relation,
@@ -95,7 +95,7 @@ final class RangeTable {
     }
 
     /// Records a named item, and gives its columns their origin.
-    static Item recorded(Binding binding, TableExpression element, Item item) {
+    public static Item recorded(Binding binding, TableExpression element, Item item) {
         Resolution resolution = binding.resolution();
         if (resolution == null || item.tables().size() != 1) {
             return item;
@@ -109,7 +109,7 @@ final class RangeTable {
         return withOrigins(item, entry, element instanceof TableReference);
     }
 
-    static Item withOrigins(Item item, RangeEntry entry, boolean isRelation) {
+    public static Item withOrigins(Item item, RangeEntry entry, boolean isRelation) {
         Scope.Table table = item.tables().getFirst();
         List<Scope.Column> columns = new ArrayList<>();
         for (Scope.Column column : table.columns()) {

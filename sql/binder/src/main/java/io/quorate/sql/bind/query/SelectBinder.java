@@ -19,6 +19,7 @@ import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Grouping;
 import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.RowLocks;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.bind.scope.Windowing;

@@ -49,9 +49,9 @@ public record Target(
         UPDATE("update", "updating", "UPDATE"),
         DELETE("delete from", "deleting from", "DELETE");
 
-        final String words;
-        final String doing;
-        final String event;
+        public final String words;
+        public final String doing;
+        public final String event;
 
         Verb(String words, String doing, String event) {
             this.words = words;
@@ -69,7 +69,7 @@ public record Target(
     /// A view whose INSTEAD OF trigger carries the change out.
     ///
     /// @param declared the columns of the view's query, which know their domains
-    static Target ofTrigger(ViewDescriptor view, List<OutputColumn> declared) {
+    public static Target ofTrigger(ViewDescriptor view, List<OutputColumn> declared) {
         TableDescriptor plain = view.asTable();
 
         List<ColumnDescriptor> columns = new ArrayList<>();
@@ -188,7 +188,7 @@ public record Target(
     }
 
     /// Where the target's column stands among those that can be named.
-    int ordinal(DataStatement.Target written) {
+    public int ordinal(DataStatement.Target written) {
         String name = written.column().text();
         for (int i = 0; i < columns.size(); i++) {
             if (columns.get(i).name().equals(name)) {

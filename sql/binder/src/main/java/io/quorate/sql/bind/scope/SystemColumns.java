@@ -9,7 +9,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Statement;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.List;

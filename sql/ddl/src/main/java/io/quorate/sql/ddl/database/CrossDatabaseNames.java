@@ -2,11 +2,11 @@ package io.quorate.sql.ddl.database;
 
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.Constraint;
-import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.HashSet;
 import java.util.Set;
 

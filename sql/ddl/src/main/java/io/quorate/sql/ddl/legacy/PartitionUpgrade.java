@@ -23,7 +23,7 @@ import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.ddl.table.TableBuilder;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.exec.Execution;
-import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.build.Statements;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -15,7 +15,7 @@ import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
-import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.Optional;

@@ -24,7 +24,7 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.PublishedTable;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.Dependencies;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -9,7 +9,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableExpression;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;

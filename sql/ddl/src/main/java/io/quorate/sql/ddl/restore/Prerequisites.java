@@ -34,7 +34,7 @@ import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.row.IndexTerms;
 import io.quorate.sql.stored.BoundIds;
 import io.quorate.sql.stored.Dependencies;

@@ -5,7 +5,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.stored.BoundSql;
 import java.util.LinkedHashSet;

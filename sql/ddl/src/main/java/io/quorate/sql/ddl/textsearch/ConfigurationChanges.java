@@ -21,7 +21,7 @@ import io.quorate.sql.parse.ast.ObjectStatement.AlterSearchMapping;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateSearchConfiguration;
 import io.quorate.sql.parse.ast.ObjectStatement.MappingChange;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.textsearch.Dictionary;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;

@@ -16,7 +16,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateTrigger;
 import io.quorate.sql.parse.ast.ObjectStatement.Transition;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -7,8 +7,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.Statements;
-import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.build.Statements;
+import io.quorate.sql.parse.ast.build.Trees;
 import java.util.List;
 
 /// Turns the WHERE clause of COPY FROM into a query over one row, whose values are its parameters.

@@ -1,9 +1,9 @@
 package io.quorate.sql.session.forward;
 
-import io.quorate.sql.parse.ParsedStatement;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.source.ParsedStatement;
 import io.quorate.sql.session.prepared.CachedPlans;
 import io.quorate.sql.session.prepared.SelectInto;
 import io.quorate.sql.session.prepared.StatementHandle;

@@ -27,7 +27,7 @@ import io.quorate.sql.exec.PrunedPlans;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.ast.Statement;
-import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.plancache.RecordedNames;
 import io.quorate.sql.session.state.SessionScope;

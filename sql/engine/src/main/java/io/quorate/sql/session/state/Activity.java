@@ -6,7 +6,7 @@ import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.activity.SessionActivity.State;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session.TransactionStatus;
-import io.quorate.sql.parse.PasswordText;
+import io.quorate.sql.parse.source.PasswordText;
 import io.quorate.sql.session.service.Cancels;
 import io.quorate.sql.session.setting.Settings;
 import java.net.InetSocketAddress;

@@ -49,7 +49,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
-import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.routine.SessionRoutines;

@@ -16,7 +16,7 @@ import io.quorate.sql.catalog.SystemView.PreparedStatement;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.lock.model.LockListing;
-import io.quorate.sql.parse.PasswordText;
+import io.quorate.sql.parse.source.PasswordText;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.NetworkTypes;

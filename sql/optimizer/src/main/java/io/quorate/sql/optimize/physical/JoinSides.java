@@ -6,6 +6,8 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.physical.operator.PlanOutput;
+import io.quorate.sql.optimize.physical.operator.Requirement;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.plan.PlanNode;

@@ -3,6 +3,8 @@ package io.quorate.sql.optimize.physical;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.physical.operator.PlanBuilder;
+import io.quorate.sql.optimize.physical.operator.PlanOutput;
 import io.quorate.sql.plan.PlanNode;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;

@@ -6,6 +6,8 @@ import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.join.InputCosts;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
+import io.quorate.sql.optimize.physical.operator.Requirement;
 import io.quorate.sql.optimize.rel.JoinBlock;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.Nodes;

@@ -1,8 +1,8 @@
 package io.quorate.sql.optimize.search;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.optimize.physical.PhysicalOperator;
-import io.quorate.sql.optimize.physical.Requirement;
+import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
+import io.quorate.sql.optimize.physical.operator.Requirement;
 import io.quorate.sql.optimize.rel.JoinBlock;
 import io.quorate.sql.optimize.rel.NodeRule;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.quorate.sql.parse.ast;
 
+import io.quorate.sql.parse.ast.kind.Persistence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package io.quorate.sql.parse.ast;
 
+import io.quorate.sql.parse.ast.kind.ObjectKind;
+import io.quorate.sql.parse.ast.kind.Persistence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

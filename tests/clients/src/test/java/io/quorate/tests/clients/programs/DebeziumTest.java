@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.tests.clients.Rows;
-import io.quorate.tools.bank.JdbcUrls;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.JdbcUrls;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;

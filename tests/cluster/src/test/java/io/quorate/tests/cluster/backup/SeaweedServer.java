@@ -1,7 +1,7 @@
 package io.quorate.tests.cluster.backup;
 
 import io.quorate.tests.cluster.Await;
-import io.quorate.tools.bank.FreePorts;
+import io.quorate.tools.bank.cluster.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.tests.cluster.Await;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.tests.cluster.limits.LargeStatements.Kind;
 import io.quorate.tests.cluster.limits.LargeStatements.Statement;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

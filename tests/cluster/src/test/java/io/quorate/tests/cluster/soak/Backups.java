@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.tests.cluster.GrowingCluster;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.net.URI;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.tests.cluster.Await;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

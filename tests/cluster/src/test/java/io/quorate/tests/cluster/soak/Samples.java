@@ -1,8 +1,8 @@
 package io.quorate.tests.cluster.soak;
 
 import io.quorate.tests.cluster.Subprocess;
-import io.quorate.tools.bank.JdbcUrls;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.JdbcUrls;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.tests.cluster.Subprocess;
-import io.quorate.tools.bank.NodeProcesses;
+import io.quorate.tools.bank.cluster.NodeProcesses;
 import io.quorate.tools.tpcc.Loader;
 import java.io.IOException;
 import java.nio.file.Files;

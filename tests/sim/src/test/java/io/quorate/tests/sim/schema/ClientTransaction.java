@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /// A client owns a range of keys in the shared tables and a whole table of its own, so the model is
 /// exact however clients interleave. They meet in schema changes, all of which keep the rows of
 /// shared tables, and in the unique indexes and foreign keys that come and go on column `v`.
-final class ClientTransaction {
+public final class ClientTransaction {
     static final List<String> SHARED = List.of("a", "b");
     static final int KEYS = 5;
     static final int CLIENTS = 4;
@@ -101,7 +101,7 @@ final class ClientTransaction {
         }
     }
 
-    static void requireAbort(QuorateException error) {
+    public static void requireAbort(QuorateException error) {
         if (!ABORTS.contains(error.code().sqlState())) {
             throw new AssertionError("a client gets " + error.code(), error);
         }

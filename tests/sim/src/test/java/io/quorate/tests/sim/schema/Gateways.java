@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The nodes of a simulated cluster as clients see them: any may die in the middle of a request.
-final class Gateways {
+public final class Gateways {
     private static final long POLL_NANOS = 200_000_000L;
 
     private static final long LEASE_EXPIRED_NANOS = 7_000_000_000L;
@@ -37,11 +37,11 @@ final class Gateways {
 
     private record Life(Cluster.Node node, Env machine) {}
 
-    interface Work<T> {
+    public interface Work<T> {
         T on(Cluster.Node node, SqlConversation sql);
     }
 
-    Gateways(SimWorld world) {
+    public Gateways(SimWorld world) {
         this(world, SplitConfig.STANDARD, SnapshotConfig.STANDARD);
     }
 
@@ -50,7 +50,7 @@ final class Gateways {
     }
 
     /// Only the SQL engines collect garbage, so what they hold back stays.
-    static Gateways withHolds(SimWorld world, SplitConfig split) {
+    public static Gateways withHolds(SimWorld world, SplitConfig split) {
         return new Gateways(
                 world,
                 SnapshotConfig.STANDARD,
@@ -71,7 +71,7 @@ final class Gateways {
         return cluster.everCounted(metric);
     }
 
-    ReplicationSession replicate(Cluster.Node node) {
+    public ReplicationSession replicate(Cluster.Node node) {
         return engines.replicate(node);
     }
 
@@ -81,7 +81,7 @@ final class Gateways {
     }
 
     /// Runs work in a new session on a random gateway; null if the gateway dies first.
-    <T> T call(SimRandom random, Work<T> work) {
+    public <T> T call(SimRandom random, Work<T> work) {
         Life life = choose(random);
         Promise<T> result = new Promise<>();
         life.node()
@@ -101,7 +101,7 @@ final class Gateways {
     }
 
     /// Repeats idempotent work until it succeeds.
-    <T> T retry(SimRandom random, Work<T> work) {
+    public <T> T retry(SimRandom random, Work<T> work) {
         T result = null;
         while (result == null) {
             List<T> answer =

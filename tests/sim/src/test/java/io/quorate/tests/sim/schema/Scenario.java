@@ -25,13 +25,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /// A simulated cluster whose connections a test drives one statement at a time.
-final class Scenario implements AutoCloseable {
-    final SimWorld world = new SimWorld(1);
+public final class Scenario implements AutoCloseable {
+    public final SimWorld world = new SimWorld(1);
     private final Engines engines = new Engines();
     private final Cluster cluster = new Cluster(world, engines::start);
 
     /// Has the nodes run a release that supports these versions. To be called before the first connection.
-    void startAs(VersionRange versions) {
+    public void startAs(VersionRange versions) {
         cluster.startAs(versions);
     }
 
@@ -41,7 +41,7 @@ final class Scenario implements AutoCloseable {
     }
 
     /// Restarts the nodes as this release, and waits for its cluster version.
-    void upgrade() {
+    public void upgrade() {
         Cluster.NODES.forEach(node -> cluster.restartAs(node, VersionRange.SUPPORTED));
         BooleanSupplier isUpgraded =
                 () ->
@@ -58,7 +58,7 @@ final class Scenario implements AutoCloseable {
         Cluster.NODES.forEach(cluster::losePowerAndRestart);
     }
 
-    Connection connect(int gateway) {
+    public Connection connect(int gateway) {
         return connect(gateway, QuorateSql.DATABASE);
     }
 
@@ -69,16 +69,16 @@ final class Scenario implements AutoCloseable {
                 node.env(), world.call(node.env(), () -> engines.converse(node, database)));
     }
 
-    SimMachine machine(int node) {
+    public SimMachine machine(int node) {
         return world.machine(new NodeId(node));
     }
 
-    long metric(int node, String name) {
+    public long metric(int node, String name) {
         return cluster.node(new NodeId(node)).env().metrics().snapshot().getOrDefault(name, 0L);
     }
 
     /// Moves the leader of the first region, which holds everything until it is split.
-    void moveLeaderTo(int target) {
+    public void moveLeaderTo(int target) {
         Cluster.Node node = cluster.node(new NodeId(target));
         RaftGroup group =
                 node.raft()
@@ -105,7 +105,7 @@ final class Scenario implements AutoCloseable {
     }
 
     /// The first stored key that has the text in it.
-    ByteSlice keyContaining(String text) {
+    public ByteSlice keyContaining(String text) {
         Cluster.Node node = cluster.node(new NodeId(3));
         return world.call(
                 node.env(),
@@ -122,11 +122,11 @@ final class Scenario implements AutoCloseable {
     }
 
     /// The result of statements that must not have to wait for a schema lease to expire.
-    String promptly(Promise<String> result) {
+    public String promptly(Promise<String> result) {
         return within(Duration.ofSeconds(5), result);
     }
 
-    String within(Duration limit, Promise<String> result) {
+    public String within(Duration limit, Promise<String> result) {
         assertThat(world.runUntil(result::isDone, limit)).as("finishes within %s", limit).isTrue();
         return result.peek();
     }
@@ -137,14 +137,14 @@ final class Scenario implements AutoCloseable {
     }
 
     /// Columns joined by `|`, rows by a space.
-    static String text(List<Object[]> rows) {
+    public static String text(List<Object[]> rows) {
         return rows.stream()
                 .map(row ->
                         Arrays.stream(row).map(String::valueOf).collect(Collectors.joining("|")))
                 .collect(Collectors.joining(" "));
     }
 
-    final class Connection {
+    public final class Connection {
         private final Env env;
         private final SqlConversation sql;
         private QuorateException lastError;
@@ -159,15 +159,15 @@ final class Scenario implements AutoCloseable {
         }
 
         /// The rows of the last statement, or the SQLSTATE of the first that fails.
-        String query(String script) {
+        public String query(String script) {
             return world.call(env, () -> execute(script));
         }
 
-        void run(String script) {
+        public void run(String script) {
             assertThat(query(script)).as(script).doesNotStartWith("ERROR");
         }
 
-        void copy(String statement, String data) {
+        public void copy(String statement, String data) {
             world.run(env, () -> sql.copyIn(statement, data));
         }
 
@@ -200,29 +200,29 @@ final class Scenario implements AutoCloseable {
             });
         }
 
-        Promise<String> start(String script) {
+        public Promise<String> start(String script) {
             Promise<String> result = new Promise<>();
             env.tasks().start("script", () -> result.complete(execute(script)));
             return result;
         }
 
         /// Starts statements that have to wait for another transaction.
-        Promise<String> startBlocked(String script) {
+        public Promise<String> startBlocked(String script) {
             Promise<String> result = start(script);
             world.runFor(Duration.ofMillis(500));
             assertThat(result.peek()).as("%s waits", script).isNull();
             return result;
         }
 
-        List<String> takeNotices() {
+        public List<String> takeNotices() {
             return world.call(env, sql::takeNotices);
         }
 
-        List<String> takeNotifications() {
+        public List<String> takeNotifications() {
             return world.call(env, sql::takeNotifications);
         }
 
-        QuorateException lastError() {
+        public QuorateException lastError() {
             return lastError;
         }
 

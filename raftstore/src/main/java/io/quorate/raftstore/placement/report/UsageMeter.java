@@ -1,0 +1,110 @@
+package io.quorate.raftstore.placement.report;
+
+import io.quorate.common.env.usage.ResourceUse;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Turns one reading per round into a node's [Usage]. Rounds before the first count as idle. Owned by one thread.
+///
+/// The log's disk is not measured: under group commit it is always busy, and followers write the same log.
+public final class UsageMeter {
+    private static final int RECENT_ROUNDS = 5;
+    private static final int STEADY_ROUNDS = 10;
+    private static final int KEPT_ROUNDS = 30;
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    /// On a host that others keep busy, a node that uses less than this percentage has nothing worth moving.
+    private static final int OWN_USE_MIN = 20;
+
+    /// Newest first.
+    private final Deque<Sample> samples = new ArrayDeque<>();
+
+    private @Nullable Reading last;
+
+    /// @param applyNanos for how long an applier has been busy so far
+    /// @param statements of SQL clients so far
+    /// @param load as [Greeting.Stats#load]
+    public record Reading(
+            long atNanos, ResourceUse machine, long applyNanos, long statements, long load) {}
+
+    /// Uses are in percent, the others per second.
+    private record Sample(
+            double cpu, double hostCpu, double reads, double apply, double statements, long load) {
+        double ofLeaders() {
+            return Math.max(cpu, reads);
+        }
+
+        double disk() {
+            return Math.max(reads, apply);
+        }
+
+        double own() {
+            return Math.max(cpu, disk());
+        }
+
+        double scarcest() {
+            return Math.max(own(), hostCpu);
+        }
+    }
+
+    public Usage add(Reading reading, boolean hasAmpleRoom, long pinnedLoad) {
+        if (last != null && reading.atNanos() > last.atNanos()) {
+            samples.addFirst(between(last, reading));
+            if (samples.size() > KEPT_ROUNDS) {
+                samples.removeLast();
+            }
+        }
+        last = reading;
+        int recent = recent(Sample::scarcest);
+        return new Usage(
+                reading.machine().processorSet(),
+                reading.machine().processors(),
+                recent(Sample::cpu),
+                recent(Sample::disk),
+                recent,
+                sustained(Sample::scarcest),
+                sustained(Sample::ofLeaders),
+                recent >= Usage.SHORT
+                        && samples.size() >= STEADY_ROUNDS
+                        && mean(STEADY_ROUNDS, Sample::scarcest) >= Usage.SHORT
+                        && recent(Sample::own) >= OWN_USE_MIN,
+                hasAmpleRoom,
+                (long) Math.ceil(mean(KEPT_ROUNDS, Sample::load)),
+                pinnedLoad,
+                Math.round(mean(KEPT_ROUNDS, Sample::statements)),
+                samples.stream().limit(STEADY_ROUNDS).filter(each -> each.statements() > 0).count()
+                        == STEADY_ROUNDS);
+    }
+
+    /// A read blocks its thread, so the disk is the limit once there are as many reads in flight as processors.
+    private static Sample between(Reading before, Reading now) {
+        double nanos = (double) (now.atNanos() - before.atNanos());
+        ResourceUse machine = now.machine();
+        double capacityNanos = nanos * machine.processors();
+        return new Sample(
+                percent(machine.cpuNanos() - before.machine().cpuNanos(), capacityNanos),
+                100 * machine.hostCpu(),
+                percent(machine.diskReadNanos() - before.machine().diskReadNanos(), capacityNanos),
+                percent(now.applyNanos() - before.applyNanos(), nanos),
+                (double) (now.statements() - before.statements()) * NANOS_PER_SECOND / nanos,
+                now.load());
+    }
+
+    private static double percent(long usedNanos, double capacityNanos) {
+        return Math.clamp(100 * (double) usedNanos / capacityNanos, 0, 100);
+    }
+
+    private int recent(ToDoubleFunction<Sample> measure) {
+        return (int) Math.round(mean(RECENT_ROUNDS, measure));
+    }
+
+    private int sustained(ToDoubleFunction<Sample> measure) {
+        return Math.max(recent(measure), (int) Math.round(mean(KEPT_ROUNDS, measure)));
+    }
+
+    private double mean(int rounds, ToDoubleFunction<Sample> measure) {
+        return samples.stream().limit(rounds).mapToDouble(measure).sum() / rounds;
+    }
+}

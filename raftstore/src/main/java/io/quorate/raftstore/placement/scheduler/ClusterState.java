@@ -1,0 +1,76 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.placement.report.GroupReport;
+import io.quorate.raftstore.placement.report.Roster;
+import io.quorate.raftstore.placement.report.StoreReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that the [Scheduler] decides by.
+///
+/// @param reports of the nodes that answered
+/// @param policy null while it is unknown; then no group is made smaller
+/// @param goal null if leaders stay where they are
+/// @param maySpread whether leaders may be moved for capacity in this round
+public record ClusterState(
+        Roster roster,
+        List<StoreReport> reports,
+        PlacementConfig config,
+        @Nullable ReplicaPolicy policy,
+        Home.@Nullable Goal goal,
+        boolean maySpread) {
+
+    /// Whether every live node reported, so that counts of replicas and leaders can be compared.
+    public boolean isComplete() {
+        return reports.size()
+                >= roster.nodes().values().stream().filter(Roster.Sight::isLive).count();
+    }
+
+    /// The decommissioning nodes that no group needs any more. Every key must have a leader that reported: a group
+    /// without one may depend on the node.
+    public List<NodeId> drained() {
+        TreeSet<NodeId> drained = new TreeSet<>();
+        roster.nodes()
+                .forEach((id, node) -> {
+                    if (node.record().state() == NodeRecord.State.DECOMMISSIONING) {
+                        drained.add(id);
+                    }
+                });
+        reports.forEach(report -> report.peers().forEach(drained::remove));
+        return drained.isEmpty() || !coversAllKeys() ? List.of() : List.copyOf(drained);
+    }
+
+    private boolean coversAllKeys() {
+        List<KeySpan> spans = new ArrayList<>();
+        for (StoreReport report : reports) {
+            for (GroupReport group : report.led()) {
+                KeySpan keys = group.keys();
+                if (keys != null) {
+                    spans.add(keys);
+                }
+            }
+        }
+        spans.sort(Comparator.comparing(KeySpan::start));
+        ByteSlice covered = ByteSlice.EMPTY;
+        for (KeySpan span : spans) {
+            ByteSlice end = span.end();
+            if (span.start().compareTo(covered) > 0) {
+                return false;
+            }
+            if (end == null) {
+                return true;
+            }
+            covered = span.endsAfter(covered) ? end : covered;
+        }
+        return false;
+    }
+}

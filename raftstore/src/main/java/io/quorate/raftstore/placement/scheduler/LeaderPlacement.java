@@ -1,0 +1,150 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.placement.report.Usage;
+import io.quorate.raftstore.placement.scheduler.Operator.Reason;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Moves leaders to the [Home], and away from nodes that are short of capacity.
+///
+/// The two do not undo each other: a node spreads only from [Usage#SHORT], and gathers only what leaves it below
+/// [Usage#GATHERED_MAX]. Each move for capacity narrows the gap in load between two nodes without reversing it, so under
+/// a steady load moves come to an end.
+final class LeaderPlacement {
+    /// Use is noisy: the gap between two nodes must exceed a group's use by so many percent.
+    private static final double USE_MARGIN = 10;
+
+    private final Plan plan;
+    private final StoreTally home;
+
+    LeaderPlacement(Plan plan, StoreTally home) {
+        this.plan = plan;
+        this.home = home;
+    }
+
+    void gather() {
+        List<PlannedGroup> withoutReplica = new ArrayList<>();
+        for (PlannedGroup group : plan.groups) {
+            if (group.isBusy || group.leader == home || !group.belongsHome) {
+                continue;
+            }
+            if (!group.voters.contains(home)) {
+                withoutReplica.add(group);
+            } else if (group.anchor == null || group.isAnchoredAt(home)) {
+                plan.transfer(group, home, Reason.GATHER);
+            }
+        }
+        withoutReplica.sort(Comparator.comparingLong(group -> -group.report.load()));
+        withoutReplica.forEach(this::bringReplica);
+    }
+
+    /// All groups of a small cluster get a replica at the home; of a large one only the oracle and hot groups. A voter that
+    /// has just returned may be the former home, which then takes over again without any copying.
+    private void bringReplica(PlannedGroup group) {
+        Usage usage = home.usage;
+        boolean isWanted =
+                plan.groups.size() <= Home.EXTRA_REPLICAS
+                        || (group.isHot() && group.weightOf(home) < plan.targets.replicasMin());
+        boolean fits = usage != null && usage.hasAmpleRoom() && home.extraReplicas > 0;
+        if ((group.isOracle() || (isWanted && fits))
+                && group.voters.stream().allMatch(voter -> voter.isSteady)) {
+            addReplica(group, home);
+        }
+    }
+
+    void spread() {
+        Map<StoreTally, List<PlannedGroup>> movable = new LinkedHashMap<>();
+        for (PlannedGroup group : plan.groups) {
+            if (group.leader.isShort()
+                    && group.report.load() > 0
+                    && group.report.isSettled()
+                    && group.pinned == null
+                    && !group.isBusy
+                    && !group.isPaired) {
+                movable.computeIfAbsent(group.leader, _ -> new ArrayList<>()).add(group);
+            }
+        }
+        movable.forEach(this::relieve);
+    }
+
+    /// Hands over runs of neighbouring groups, from the end of the key space. A table's rows and indexes are neighbours, as
+    /// are tables that were created together, and the catalog comes first.
+    private void relieve(StoreTally source, List<PlannedGroup> groups) {
+        groups.sort(Comparator.comparing(LeaderPlacement::startOf).reversed());
+        StoreTally last = null;
+        for (PlannedGroup group : groups) {
+            if (source.use <= Usage.RELIEVED) {
+                return;
+            }
+            StoreTally target =
+                    last != null && group.voters.contains(last) && relieves(group, last)
+                            ? last
+                            : leastUsed(group, group.voters);
+            if (target != null) {
+                plan.transfer(group, target, Reason.SPREAD);
+                last = target;
+            } else if (plan.canFill(group)) {
+                spreadReplica(group);
+            }
+        }
+    }
+
+    /// Where no voter can relieve a leader, another node gets a replica. A later round makes it the leader.
+    private void spreadReplica(PlannedGroup group) {
+        List<StoreTally> open = new ArrayList<>(plan.usable);
+        open.removeIf(node -> !node.hasSpareRoom || group.contains(node) || !canTake(group, node));
+        StoreTally target = leastUsed(group, open);
+        if (target != null && addReplica(group, target)) {
+            plan.shiftLoad(group, target);
+        }
+    }
+
+    private boolean addReplica(PlannedGroup group, StoreTally target) {
+        if (!group.isHealthy()
+                || group.isPaired
+                || !plan.canFill(group)
+                || !canTake(group, target)) {
+            return false;
+        }
+        plan.addLearner(group, target, group.leaverFor(target));
+        return true;
+    }
+
+    private boolean canTake(PlannedGroup group, StoreTally target) {
+        StoreTally leaver = group.leaverFor(target);
+        return plan.targets.isOpen(target) && leaver != null && group.keepsSpread(leaver, target);
+    }
+
+    private static @Nullable StoreTally leastUsed(PlannedGroup group, List<StoreTally> nodes) {
+        return nodes.stream()
+                .filter(node -> relieves(group, node))
+                .min(Comparator.comparingDouble(node -> node.use))
+                .orElse(null);
+    }
+
+    private static boolean relieves(PlannedGroup group, StoreTally target) {
+        StoreTally source = group.leader;
+        Usage from = source.usage;
+        Usage to = target.usage;
+        return from != null
+                && to != null
+                && target.isUsable
+                && target.isSteady
+                && !from.sharesProcessorsWith(to)
+                && source.load - target.load > group.report.load()
+                // A passing dip in the target's use is no reason to move.
+                && source.use - Math.max(target.use, to.sustained())
+                        > from.scaledTo(to, group.use()) + USE_MARGIN;
+    }
+
+    private static ByteSlice startOf(PlannedGroup group) {
+        KeySpan keys = group.report.keys();
+        return keys == null ? ByteSlice.EMPTY : keys.start();
+    }
+}

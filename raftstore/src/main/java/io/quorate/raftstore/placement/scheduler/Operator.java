@@ -1,0 +1,40 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.placement.report.GroupReport;
+
+/// One step for a group's leader. It is dropped if the group's term or members have changed since the report.
+public record Operator(GroupId group, NodeId leader, long term, Membership members, Step step) {
+    public sealed interface Step {}
+
+    public record ChangeMembers(MemberChange change) implements Step {}
+
+    public record TransferLeader(NodeId target, Reason reason) implements Step {}
+
+    /// Why a leader moves. The order is that of the bytes in messages.
+    public enum Reason {
+        UNSTATED("placement asked for it"),
+        GATHER("leaders stay together while their node has capacity"),
+        SPREAD("this node is short of CPU or disk capacity"),
+        PIN("it was placed by hand"),
+        DECOMMISSION("this node is being decommissioned"),
+        MERGE("the region moves to its neighbour's nodes for a merge"),
+        REPLICA_MOVE("this node's replica moves to another node");
+
+        public final String text;
+
+        Reason(String text) {
+            this.text = text;
+        }
+    }
+
+    /// The node missed its removal from the group and still holds a replica.
+    public record Evict(NodeId node) implements Step {}
+
+    static Operator of(GroupReport group, Step step) {
+        return new Operator(group.id(), group.leader(), group.term(), group.members(), step);
+    }
+}

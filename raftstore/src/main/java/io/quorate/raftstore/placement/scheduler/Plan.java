@@ -1,0 +1,267 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.Unpinned;
+import io.quorate.raftstore.placement.report.GroupReport;
+import io.quorate.raftstore.placement.report.StoreReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The operators of one round, and the cluster as it will be once they are done. Enforces the limits per node.
+final class Plan {
+    /// Per node and round. A group takes no writes while its leader changes, so fewer move that have load.
+    private static final int TRANSFERS_MAX = 256;
+
+    private static final int LOADED_TRANSFERS_MAX = 64;
+
+    /// A node receives replicas from so many leaders at their full rate.
+    private static final int SENDERS_PER_RECEIVER = 3;
+
+    /// An explicit transfer to a node without a replica brings one there, if it was asked for within this time.
+    private static final long FRESH_PIN_MILLIS = 60_000;
+
+    final List<PlannedGroup> groups = new ArrayList<>();
+    final List<StoreTally> usable = new ArrayList<>();
+    final Targets targets;
+
+    /// Null if leaders stay where they are.
+    final @Nullable StoreTally home;
+
+    private final ClusterState state;
+    private final Map<NodeId, StoreTally> stores = new HashMap<>();
+    private final List<Operator> operators = new ArrayList<>();
+
+    Plan(ClusterState state) {
+        this.state = state;
+        for (NodeId node : state.roster().nodes().keySet()) {
+            if (store(node).isUsable) {
+                usable.add(store(node));
+            }
+        }
+        Map<GroupId, PlannedGroup> byId = readGroups();
+        groups.forEach(Plan::count);
+        stores.values()
+                .forEach(node -> node.usePerLoad = node.use / (double) Math.max(1, node.load));
+        readPins(byId);
+        home = readGoal();
+        pairForMerges(byId);
+        evictStaleReplicas(byId);
+        targets = new Targets(usable, SENDERS_PER_RECEIVER * state.config().fillingMax());
+    }
+
+    List<Operator> operators() {
+        return operators;
+    }
+
+    /// Whether the group's leader may fill one more learner.
+    boolean canFill(PlannedGroup group) {
+        return group.leader.outgoing < state.config().fillingMax();
+    }
+
+    /// Begins to move a replica from `source`, or to add one.
+    void addLearner(PlannedGroup group, StoreTally target, @Nullable StoreTally source) {
+        group.leader.outgoing++;
+        targets.adjust(target, group.isOracle() ? 0 : 1, 1);
+        if (source != null) {
+            release(group, source);
+        }
+        change(group, MemberChange.addLearner(target.id));
+    }
+
+    /// Notes that the node loses its replica.
+    void release(PlannedGroup group, StoreTally node) {
+        targets.adjust(node, group.isOracle() ? 0 : -1, 0);
+    }
+
+    void change(PlannedGroup group, MemberChange change) {
+        add(group, new Operator.ChangeMembers(change));
+    }
+
+    /// Does nothing if the leader's node has reached its limit.
+    void transfer(PlannedGroup group, StoreTally target, Operator.Reason reason) {
+        StoreTally source = group.leader;
+        boolean isLoaded = group.report.load() > 0;
+        if (source.transfers >= TRANSFERS_MAX
+                || (isLoaded && source.loadedTransfers >= LOADED_TRANSFERS_MAX)) {
+            return;
+        }
+        source.transfers++;
+        source.loadedTransfers += isLoaded ? 1 : 0;
+        if (!group.isOracle()) {
+            source.leaders--;
+            target.leaders++;
+            shiftLoad(group, target);
+        }
+        // A node that tells no usage may be of a release that knows no reasons.
+        add(
+                group,
+                new Operator.TransferLeader(
+                        target.id, source.usage == null ? Operator.Reason.UNSTATED : reason));
+    }
+
+    /// Notes that `target` is going to lead the group.
+    void shiftLoad(PlannedGroup group, StoreTally target) {
+        StoreTally source = group.leader;
+        source.load -= group.report.load();
+        target.load += group.report.load();
+        if (source.usage != null && target.usage != null) {
+            source.use -= group.use();
+            target.use += source.usage.scaledTo(target.usage, group.use());
+        }
+    }
+
+    private void add(PlannedGroup group, Operator.Step step) {
+        Check.that(!group.isBusy, "a group gets one operator a round");
+        group.isBusy = true;
+        operators.add(Operator.of(group.report, step));
+    }
+
+    private StoreTally store(NodeId node) {
+        StoreTally store = stores.get(node);
+        if (store == null) {
+            store = new StoreTally(state.roster().sightOf(node));
+            stores.put(node, store);
+        }
+        return store;
+    }
+
+    /// Of two leaders that report the same group, the one with the higher term counts.
+    private Map<GroupId, PlannedGroup> readGroups() {
+        ReplicaPolicy policy = state.policy();
+        int replicasMax = policy == null ? 0 : policy.replicasMax();
+        Map<GroupId, PlannedGroup> byId =
+                LinkedHashMap.newLinkedHashMap(
+                        state.reports().stream().mapToInt(report -> report.led().size()).sum());
+        for (StoreReport report : state.reports()) {
+            for (GroupReport group : report.led()) {
+                KeySpan keys = group.keys();
+                int wanted =
+                        policy == null
+                                ? group.members().voters().size()
+                                : keys == null ? replicasMax : policy.replicasOf(keys);
+                byId.merge(
+                        group.id(),
+                        new PlannedGroup(
+                                group, Math.max(wanted, state.config().replicas()), this::store),
+                        (one, other) -> one.report.term() > other.report.term() ? one : other);
+            }
+        }
+        groups.addAll(byId.values());
+        return byId;
+    }
+
+    private static void count(PlannedGroup group) {
+        StoreTally learner = group.learner;
+        if (learner != null) {
+            learner.incoming++;
+            group.leader.outgoing++;
+        }
+        if (!group.isOracle()) {
+            group.voters.forEach(voter -> voter.replicas++);
+            group.leader.leaders++;
+            group.leader.load += group.report.load();
+            if (learner != null) {
+                learner.replicas++;
+            }
+        }
+    }
+
+    /// Each node reports the requests that it got; the newest counts. A pin that its target reports itself holds for good.
+    /// Any other is void if it is old and was not followed.
+    private void readPins(Map<GroupId, PlannedGroup> byId) {
+        record Held(GroupId group, NodeId by) {}
+        List<StoreReport.Pin> pins = new ArrayList<>();
+        Set<Held> held = new HashSet<>();
+        for (StoreReport report : state.reports()) {
+            for (StoreReport.Pin pin : report.pins()) {
+                pins.add(pin);
+                if (pin.target().equals(report.node())) {
+                    held.add(new Held(pin.group(), pin.target()));
+                }
+            }
+        }
+        pins.sort(Comparator.comparingLong(StoreReport.Pin::ageMillis));
+        Set<GroupId> seen = new HashSet<>();
+        for (StoreReport.Pin pin : pins) {
+            PlannedGroup group = byId.get(pin.group());
+            if (group != null && seen.add(pin.group()) && !pin.target().equals(Unpinned.ANYWHERE)) {
+                StoreTally target = store(pin.target());
+                boolean holds =
+                        target == group.leader
+                                || pin.ageMillis() < FRESH_PIN_MILLIS
+                                || held.contains(new Held(pin.group(), pin.target()));
+                group.pinned = holds ? target : null;
+            }
+        }
+    }
+
+    /// Returns the home.
+    private @Nullable StoreTally readGoal() {
+        Home.Goal goal = state.goal();
+        if (goal == null) {
+            return null;
+        }
+        StoreTally chosen = store(goal.home());
+        chosen.isHome = true;
+        chosen.extraReplicas =
+                chosen.hasSpareRoom && !goal.isOverloaded() ? Home.EXTRA_REPLICAS : 0;
+        goal.gathered().forEach(node -> store(node).isGathered = true);
+        for (PlannedGroup group : groups) {
+            StoreTally leader = group.leader;
+            boolean isIdle =
+                    leader.isIdle() && group.report.isSettled() && group.report.load() == 0;
+            group.belongsHome =
+                    group.pinned == null
+                            && (leader.isHome || leader.isGathered || isIdle || group.isOracle());
+        }
+        return chosen;
+    }
+
+    /// A group is in one pair at a time, so that no group follows an anchor that moves itself. Repairs and pins go first.
+    private void pairForMerges(Map<GroupId, PlannedGroup> byId) {
+        List<PlannedGroup> anchors =
+                groups.stream()
+                        .filter(group -> group.report.mergePartner() != null)
+                        .sorted(Comparator.comparing(group -> group.report.id()))
+                        .toList();
+        for (PlannedGroup anchor : anchors) {
+            PlannedGroup partner = byId.get(anchor.report.mergePartner());
+            if (partner != null
+                    && mayPair(anchor)
+                    && mayPair(partner)
+                    && partner.pinned == null
+                    && partner.voters.size() == anchor.voters.size()) {
+                partner.anchor = anchor;
+                partner.isPaired = true;
+                anchor.isPaired = true;
+            }
+        }
+    }
+
+    private static boolean mayPair(PlannedGroup group) {
+        return !group.isPaired && group.isHealthy() && group.voters.size() == group.wantedVoters;
+    }
+
+    private void evictStaleReplicas(Map<GroupId, PlannedGroup> byId) {
+        for (StoreReport report : state.reports()) {
+            for (GroupId id : report.followed()) {
+                PlannedGroup group = byId.get(id);
+                if (group != null && !group.report.members().contains(report.node())) {
+                    operators.add(Operator.of(group.report, new Operator.Evict(report.node())));
+                }
+            }
+        }
+    }
+}

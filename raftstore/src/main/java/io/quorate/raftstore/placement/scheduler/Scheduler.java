@@ -1,0 +1,197 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.placement.scheduler.Operator.Reason;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Placement as a pure function from the cluster's state to operators, at most one change per group. Linear in the
+/// number of groups.
+///
+/// A replica moves in two steps. The new node becomes a learner; once it has caught up, which the leader checks, it
+/// replaces a voter in one joint change. So a group never has fewer voters because of a move. The second step is
+/// decided afresh, from what is reported then.
+///
+/// In order of priority: finish moves, restore missing and dead voters, drain nodes, follow pins, bring together
+/// groups that are to merge, spread over zones, then [LeaderPlacement] and [Balancer].
+public final class Scheduler {
+    private final Plan plan;
+
+    private Scheduler(Plan plan) {
+        this.plan = plan;
+    }
+
+    public static List<Operator> plan(ClusterState state) {
+        Plan plan = new Plan(state);
+        Scheduler scheduler = new Scheduler(plan);
+        scheduler.forEachIdle(scheduler::finishMove);
+        scheduler.forEachIdle(scheduler::repair);
+        scheduler.forEachIdle(scheduler::improve);
+        scheduler.forEachIdle(scheduler::followPin);
+        if (state.isComplete()) {
+            if (plan.home != null) {
+                LeaderPlacement leaders = new LeaderPlacement(plan, plan.home);
+                leaders.gather();
+                if (state.maySpread()) {
+                    leaders.spread();
+                }
+            }
+            new Balancer(plan).balance(state.maySpread());
+        }
+        return plan.operators();
+    }
+
+    private void forEachIdle(Consumer<PlannedGroup> rule) {
+        for (PlannedGroup group : plan.groups) {
+            if (!group.isBusy) {
+                rule.accept(group);
+            }
+        }
+    }
+
+    private void finishMove(PlannedGroup group) {
+        StoreTally learner = group.learner;
+        if (learner == null) {
+            return;
+        }
+        StoreTally weakest = group.weakestFollower(learner);
+        boolean replacesLeaver = weakest != null && weakest.isLeaving();
+        if (!learner.isUsable) {
+            boolean isAwaited =
+                    (group.lacksVoters() || replacesLeaver)
+                            && !learner.isLeaving()
+                            && plan.targets.choose(group, null, true) == null;
+            if (!isAwaited) {
+                remove(group, learner);
+            }
+        } else if (group.lacksVoters()) {
+            plan.change(group, MemberChange.promote(learner.id));
+        } else if (!replacesLeaver && group.leader.isDraining) {
+            handOver(group, Reason.DECOMMISSION);
+        } else if (!replacesLeaver && group.leaverFor(learner) == group.leader && hasHeir(group)) {
+            handOver(group, Reason.REPLICA_MOVE);
+        } else if (weakest != null
+                && (replacesLeaver
+                        || learner == group.pinned
+                        || group.isAnchoredAt(learner)
+                        || group.keepsSpread(weakest, learner))) {
+            plan.release(group, weakest);
+            plan.change(group, MemberChange.replace(weakest.id, learner.id));
+        } else {
+            remove(group, learner);
+        }
+        group.isBusy = true;
+    }
+
+    /// A dead voter stays until it has a successor: it may yet return.
+    private void repair(PlannedGroup group) {
+        if (group.lacksVoters()) {
+            addVoter(group, null);
+        } else if (group.voters.size() > group.wantedVoters) {
+            StoreTally weakest = group.weakestFollower(null);
+            if (weakest != null && group.hasQuorumWithout(weakest)) {
+                remove(group, weakest);
+            }
+        } else if (!group.isHealthy()) {
+            StoreTally weakest = group.weakestFollower(null);
+            if (weakest != null && weakest.isLeaving() && !weakest.isLive) {
+                addVoter(group, weakest);
+            }
+        }
+    }
+
+    private void improve(PlannedGroup group) {
+        StoreTally pinned = group.pinned;
+        if (!group.isHealthy()) {
+            drain(group);
+        } else if (pinned != null && !group.contains(pinned)) {
+            if (plan.canFill(group) && plan.targets.isOpen(pinned)) {
+                plan.addLearner(group, pinned, group.weakestFollower(pinned));
+            }
+        } else if (group.anchor != null) {
+            follow(group, group.anchor);
+        } else if (plan.targets.zoneCount() > 1 && plan.canFill(group)) {
+            spread(group);
+        }
+    }
+
+    /// As after a restart of the node to which the leader is pinned.
+    private void followPin(PlannedGroup group) {
+        StoreTally pinned = group.pinned;
+        if (pinned != null
+                && pinned != group.leader
+                && pinned.isUsable
+                && pinned.isSteady
+                && group.voters.contains(pinned)) {
+            plan.transfer(group, pinned, Reason.PIN);
+        }
+    }
+
+    private void drain(PlannedGroup group) {
+        if (group.leader.isDraining && handOver(group, Reason.DECOMMISSION)) {
+            return;
+        }
+        StoreTally weakest = group.weakestFollower(null);
+        if (weakest != null && weakest.isLeaving()) {
+            addVoter(group, weakest);
+        }
+    }
+
+    /// One step towards the anchor's voters. A leader that has to go hands over as soon as it can.
+    private void follow(PlannedGroup group, PlannedGroup anchor) {
+        List<StoreTally> shared = group.voters.stream().filter(group::isAnchoredAt).toList();
+        if (!shared.isEmpty() && !shared.contains(group.leader)) {
+            StoreTally heir = Balancer.least(shared, node -> node.leaders);
+            if (heir != null) {
+                plan.transfer(group, heir, Reason.MERGE);
+            }
+            return;
+        }
+        for (StoreTally target : anchor.voters) {
+            if (!group.contains(target) && plan.canFill(group) && plan.targets.isOpen(target)) {
+                plan.addLearner(group, target, group.weakestFollower(target));
+                return;
+            }
+        }
+    }
+
+    private void spread(PlannedGroup group) {
+        StoreTally crowded = group.weakestFollower(null);
+        int neighbours = crowded == null ? 0 : group.votersIn(crowded.zone, crowded);
+        if (neighbours > 0) {
+            StoreTally target = plan.targets.choose(group, crowded, false);
+            if (target != null && group.votersIn(target.zone, crowded) < neighbours) {
+                plan.addLearner(group, target, crowded);
+            }
+        }
+    }
+
+    private void addVoter(PlannedGroup group, @Nullable StoreTally replaced) {
+        StoreTally target = plan.canFill(group) ? plan.targets.choose(group, replaced, true) : null;
+        if (target != null) {
+            plan.addLearner(group, target, replaced);
+        }
+    }
+
+    private void remove(PlannedGroup group, StoreTally node) {
+        plan.release(group, node);
+        plan.change(group, MemberChange.remove(node.id));
+    }
+
+    private static boolean hasHeir(PlannedGroup group) {
+        return group.voters.stream().anyMatch(node -> node != group.leader && node.isUsable);
+    }
+
+    /// False if no other voter can lead.
+    private boolean handOver(PlannedGroup group, Reason reason) {
+        List<StoreTally> others =
+                group.voters.stream().filter(node -> node != group.leader).toList();
+        StoreTally heir =
+                Balancer.least(others, node -> node.isHome && !node.isShort() ? -1 : node.leaders);
+        if (heir != null) {
+            plan.transfer(group, heir, reason);
+        }
+        return heir != null;
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
+import io.quorate.raftstore.placement.report.Roster;
+import io.quorate.raftstore.placement.report.Usage;
+import org.jspecify.annotations.Nullable;
+
+/// A node during one run of the [Scheduler]: what it will hold once the moves under way and planned are done. The
+/// oracle's group is not counted.
+final class StoreTally {
+    final NodeId id;
+    final String zone;
+    final boolean isLive;
+    final boolean isDead;
+    final boolean isDraining;
+    final boolean isUsable;
+    final boolean hasSpareRoom;
+
+    final boolean isSteady;
+    final @Nullable Usage usage;
+
+    boolean isHome;
+
+    /// Whether its leaders move to the home.
+    boolean isGathered;
+
+    /// How many replicas it may hold beyond its share.
+    int extraReplicas;
+
+    /// [Usage#recent] if it is short of capacity, else [Usage#sustained]: a lull gets it no leaders.
+    double use;
+
+    /// What it uses for one operation a second, as reported.
+    double usePerLoad;
+
+    int replicas;
+    int leaders;
+    long load;
+
+    /// Learners that are being filled on this node.
+    int incoming;
+
+    /// Learners that this node fills as a leader.
+    int outgoing;
+
+    /// Leaders that it gives up in this round.
+    int transfers;
+
+    /// Those of them that have load.
+    int loadedTransfers;
+
+    StoreTally(Roster.Sight sight) {
+        id = sight.record().id();
+        zone = sight.record().zone();
+        isLive = sight.isLive();
+        isDead = sight.liveness() == Liveness.DEAD;
+        isDraining = sight.record().state() == NodeRecord.State.DECOMMISSIONING;
+        isUsable = sight.isUsable();
+        hasSpareRoom = sight.stats().hasSpareRoom();
+        isSteady = sight.isSteady();
+        usage = sight.stats().usage();
+        use = usage == null ? 0 : usage.isShort() ? usage.recent() : usage.sustained();
+    }
+
+    boolean isShort() {
+        return usage != null && usage.isShort();
+    }
+
+    /// Whether nothing that it leads has had load for a while.
+    boolean isIdle() {
+        return usage != null && usage.meanLoad() == 0;
+    }
+
+    /// Whether its replicas have to be replaced.
+    boolean isLeaving() {
+        return isDead || isDraining;
+    }
+}

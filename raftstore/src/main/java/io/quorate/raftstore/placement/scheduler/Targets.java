@@ -1,0 +1,130 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes that can take a new replica, by zone and emptiest first. A choice costs O(zones), whatever the number of
+/// nodes.
+final class Targets {
+    private static final Comparator<StoreTally> EMPTIEST_FIRST =
+            Comparator.<StoreTally>comparingInt(node -> node.replicas)
+                    .thenComparing(node -> node.id);
+
+    private final int incomingMax;
+    private final TreeMap<String, Zone> zones = new TreeMap<>();
+
+    private static final class Zone {
+        private final String name;
+        private int usable;
+
+        /// The usable nodes that are below the limit of incoming replicas, apart from those in `shortOfSpace`.
+        private final TreeSet<StoreTally> open = new TreeSet<>(EMPTIEST_FIRST);
+
+        private final TreeSet<StoreTally> shortOfSpace = new TreeSet<>(EMPTIEST_FIRST);
+
+        Zone(String name) {
+            this.name = name;
+        }
+
+        TreeSet<StoreTally> setOf(StoreTally node) {
+            return node.hasSpareRoom ? open : shortOfSpace;
+        }
+    }
+
+    Targets(Collection<StoreTally> nodes, int incomingMax) {
+        this.incomingMax = incomingMax;
+        for (StoreTally node : nodes) {
+            if (node.isUsable) {
+                zones.computeIfAbsent(node.zone, Zone::new).usable++;
+                offer(node);
+            }
+        }
+    }
+
+    int zoneCount() {
+        return zones.size();
+    }
+
+    boolean isOpen(StoreTally node) {
+        return node.isUsable && node.incoming < incomingMax;
+    }
+
+    /// Changes a node's counts, by which it is ordered here.
+    void adjust(StoreTally node, int replicas, int incoming) {
+        Zone zone = zones.get(node.zone);
+        if (zone != null) {
+            zone.setOf(node).remove(node);
+        }
+        node.replicas += replicas;
+        node.incoming += incoming;
+        offer(node);
+    }
+
+    /// The fewest replicas on any open node with spare room.
+    int replicasMin() {
+        int fewest = Integer.MAX_VALUE;
+        for (Zone zone : zones.values()) {
+            fewest = zone.open.isEmpty() ? fewest : Math.min(fewest, zone.open.first().replicas);
+        }
+        return fewest;
+    }
+
+    /// The emptiest node in the zones that spread the group best; null if there is none, or if those are all busy.
+    ///
+    /// @param leaving the voter that the new one replaces
+    /// @param isNeeded whether a node that is short of space will do
+    @Nullable StoreTally choose(
+            PlannedGroup group, @Nullable StoreTally leaving, boolean isNeeded) {
+        int votersMin = Integer.MAX_VALUE;
+        StoreTally best = null;
+        for (Zone zone : zones.values()) {
+            int voters = group.votersIn(zone.name, leaving);
+            if (voters > votersMin || !hasOutsider(zone, group)) {
+                continue;
+            }
+            StoreTally node = firstOutsider(zone.open, group);
+            if (node == null && isNeeded) {
+                node = firstOutsider(zone.shortOfSpace, group);
+            }
+            if (voters < votersMin || best == null || (node != null && isBetter(node, best))) {
+                best = node;
+            }
+            votersMin = voters;
+        }
+        return best;
+    }
+
+    private static boolean isBetter(StoreTally node, StoreTally other) {
+        return node.hasSpareRoom == other.hasSpareRoom
+                ? EMPTIEST_FIRST.compare(node, other) < 0
+                : node.hasSpareRoom;
+    }
+
+    private void offer(StoreTally node) {
+        Zone zone = zones.get(node.zone);
+        if (zone != null && isOpen(node)) {
+            zone.setOf(node).add(node);
+        }
+    }
+
+    private static boolean hasOutsider(Zone zone, PlannedGroup group) {
+        int inside = 0;
+        for (StoreTally voter : group.voters) {
+            inside += voter.isUsable && voter.zone.equals(zone.name) ? 1 : 0;
+        }
+        return zone.usable > inside;
+    }
+
+    private static @Nullable StoreTally firstOutsider(
+            TreeSet<StoreTally> nodes, PlannedGroup group) {
+        for (StoreTally node : nodes) {
+            if (!group.contains(node)) {
+                return node;
+            }
+        }
+        return null;
+    }
+}

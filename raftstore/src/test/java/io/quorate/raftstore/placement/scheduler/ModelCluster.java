@@ -1,0 +1,310 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.placement.report.Greeting;
+import io.quorate.raftstore.placement.report.GroupReport;
+import io.quorate.raftstore.placement.report.Roster;
+import io.quorate.raftstore.placement.report.StoreReport;
+import io.quorate.raftstore.placement.report.Usage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/// A cluster reduced to what the scheduler sees, in which an operator takes effect at once. The first home is node 3. Fails if one leaves a group
+/// with fewer than three voters or without a live majority.
+final class ModelCluster {
+    private static final int ROUNDS_MAX = 2_000;
+
+    /// Longer than anything that the [Home] waits for.
+    private static final int QUIET_ROUNDS = 32;
+
+    final List<GroupReport> groups = new ArrayList<>();
+    private final TreeMap<NodeId, Roster.Sight> nodes = new TreeMap<>();
+    private final List<StoreReport.Pin> pins = new ArrayList<>();
+    private final SplittableRandom random;
+    private final Home home = new Home(new NodeId(3));
+    private final TreeMap<NodeId, Long> statements = new TreeMap<>();
+    private long rounds;
+    int replicaMoves;
+    int transfers;
+
+    /// The load at which a node is fully used.
+    long capacity = Long.MAX_VALUE;
+
+    boolean isOneHost;
+
+    /// Whether the nodes tell their usage, as from cluster version 3.
+    boolean tellsUsage = true;
+
+    ModelCluster(long seed) {
+        random = new SplittableRandom(seed);
+    }
+
+    /// Adds nodes, dealt out over `zones` by their ids.
+    void addNodes(int count, int zones) {
+        for (int i = 0; i < count; i++) {
+            NodeId id = new NodeId(nodes.size() + 1);
+            set(NodeRecord.of(id, "", "zone" + id.value() % zones), Liveness.LIVE);
+        }
+    }
+
+    /// Adds groups, each on three neighbouring nodes among the first `among`.
+    void addGroups(int count, int among, long load) {
+        List<NodeId> ids = List.copyOf(nodes.keySet());
+        for (int i = 0; i < count; i++) {
+            int first = random.nextInt(among);
+            List<NodeId> voters =
+                    List.of(
+                            ids.get(first),
+                            ids.get((first + 1) % among),
+                            ids.get((first + 2) % among));
+            NodeId leader = among == 3 ? ids.getFirst() : voters.getFirst();
+            KeySpan keys = new KeySpan(ByteSlice.EMPTY, null);
+            groups.add(
+                    new GroupReport(
+                            new GroupId(groups.size() + 2),
+                            leader,
+                            1,
+                            Membership.ofVoters(voters),
+                            keys,
+                            load,
+                            true,
+                            null));
+        }
+    }
+
+    void decommission(int node) {
+        set(record(new NodeId(node)).withState(NodeRecord.State.DECOMMISSIONING), Liveness.LIVE);
+    }
+
+    /// Its groups elect other leaders.
+    void kill(int node) {
+        NodeId id = new NodeId(node);
+        set(record(id), Liveness.DEAD);
+        groups.replaceAll(group ->
+                with(
+                        group,
+                        isLive(group.leader())
+                                ? group.leader()
+                                : group.members().voters().stream()
+                                        .filter(this::isLive)
+                                        .findFirst()
+                                        .orElseThrow(),
+                        group.members()));
+    }
+
+    void pin(GroupReport group) {
+        pins.add(new StoreReport.Pin(group.id(), group.leader(), 0));
+    }
+
+    NodeRecord record(NodeId node) {
+        return nodes.get(node).record();
+    }
+
+    void setLoad(long each) {
+        groups.replaceAll(group ->
+                new GroupReport(
+                        group.id(),
+                        group.leader(),
+                        1,
+                        group.members(),
+                        group.keys(),
+                        each,
+                        true,
+                        null));
+    }
+
+    void setStatements(int node, long perSecond) {
+        statements.put(new NodeId(node), perSecond);
+    }
+
+    /// The nodes that lead anything.
+    List<Integer> leaders() {
+        return groups.stream().map(group -> group.leader().value()).distinct().sorted().toList();
+    }
+
+    /// Heartbeats that show the present leaders at once.
+    private void measure(NodeId node, StoreReport report) {
+        long load = report.led().stream().mapToLong(GroupReport::load).sum();
+        long pinned =
+                pins.stream()
+                        .filter(pin -> pin.target().equals(node))
+                        .mapToLong(pin -> groups.get(placeOf(pin.group())).load())
+                        .sum();
+        int use = (int) Math.min(100, 100 * load / capacity);
+        long sent = statements.getOrDefault(node, 0L);
+        Usage usage =
+                new Usage(
+                        isOneHost ? 0 : node.value(),
+                        1,
+                        use,
+                        0,
+                        use,
+                        use,
+                        use,
+                        use >= Usage.SHORT,
+                        true,
+                        load,
+                        pinned,
+                        sent,
+                        sent > 0);
+        int leaders = report.led().size();
+        Greeting.Stats stats =
+                new Greeting.Stats(
+                        leaders + report.followed().size(),
+                        leaders,
+                        load,
+                        false,
+                        true,
+                        true,
+                        false,
+                        0,
+                        tellsUsage ? usage : null,
+                        false);
+        nodes.put(node, new Roster.Sight(record(node), Liveness.LIVE, true, stats));
+    }
+
+    private static int placeOf(GroupId group) {
+        return Math.toIntExact(group.value() - 2);
+    }
+
+    /// Begins a round.
+    ClusterState state() {
+        TreeMap<NodeId, StoreReport> reports = new TreeMap<>();
+        for (NodeId node : nodes.keySet()) {
+            if (isLive(node)) {
+                reports.put(
+                        node,
+                        new StoreReport(
+                                node,
+                                new ArrayList<>(),
+                                new ArrayList<>(),
+                                reports.isEmpty() ? pins : List.of(),
+                                List.of()));
+            }
+        }
+        for (GroupReport group : groups) {
+            reports.get(group.leader()).led().add(group);
+            for (NodeId member : group.members().all()) {
+                if (isLive(member) && !member.equals(group.leader())) {
+                    reports.get(member).followed().add(group.id());
+                }
+            }
+        }
+        reports.forEach(this::measure);
+        Home.Goal goal = home.round(new Roster(nodes));
+        return new ClusterState(
+                new Roster(nodes),
+                List.copyOf(reports.values()),
+                PlacementConfig.STANDARD,
+                ReplicaPolicy.DEFAULT,
+                goal,
+                rounds++ % 10 == 0);
+    }
+
+    /// Runs until the scheduler wants nothing, losing one operator in five.
+    void converge() {
+        for (int round = 0, quiet = 0; round < ROUNDS_MAX; round++) {
+            List<Operator> operators = Scheduler.plan(state());
+            quiet = operators.isEmpty() ? quiet + 1 : 0;
+            for (; quiet > 0 && rounds % 10 != 0; rounds++, quiet++) {
+                home.round(new Roster(nodes));
+            }
+            if (quiet >= QUIET_ROUNDS) {
+                return;
+            }
+            operators.stream().filter(_ -> random.nextInt(5) > 0).forEach(this::apply);
+        }
+        throw new AssertionError("the scheduler does not come to rest: " + Scheduler.plan(state()));
+    }
+
+    /// For each usable node, the sum of a measure over the groups that it holds or leads.
+    LongSummaryStatistics perNode(
+            Function<GroupReport, List<NodeId>> holders, ToLongFunction<GroupReport> measure) {
+        TreeMap<NodeId, Long> sums = new TreeMap<>();
+        groups.forEach(group ->
+                holders.apply(group)
+                        .forEach(node -> sums.merge(node, measure.applyAsLong(group), Long::sum)));
+        return nodes.values().stream()
+                .filter(Roster.Sight::isUsable)
+                .mapToLong(node -> sums.getOrDefault(node.record().id(), 0L))
+                .summaryStatistics();
+    }
+
+    private void apply(Operator operator) {
+        int place = placeOf(operator.group());
+        GroupReport group = groups.get(place);
+        switch (operator.step()) {
+            case Operator.TransferLeader(NodeId target, Operator.Reason reason) -> {
+                transfers++;
+                if (reason == Operator.Reason.SPREAD) {
+                    home.spread();
+                }
+                assertThat(group.members().voters()).contains(target);
+                groups.set(place, with(group, target, group.members()));
+            }
+            case Operator.ChangeMembers(MemberChange change) ->
+                    groups.set(place, with(group, group.leader(), changed(group, change)));
+            case Operator.Evict evict -> throw new AssertionError("nothing is stale: " + evict);
+        }
+    }
+
+    private Membership changed(GroupReport group, MemberChange change) {
+        List<NodeId> voters = new ArrayList<>(group.members().voters());
+        List<NodeId> learners = new ArrayList<>(group.members().learners());
+        for (MemberChange.Part part : change.parts()) {
+            switch (part.kind()) {
+                case ADD_LEARNER -> {
+                    assertThat(group.members().contains(part.node())).isFalse();
+                    learners.add(part.node());
+                    replicaMoves++;
+                }
+                case ADD_VOTER -> {
+                    assertThat(learners.remove(part.node())).isTrue();
+                    voters.add(part.node());
+                }
+                case REMOVE ->
+                        assertThat(voters.remove(part.node()) || learners.remove(part.node()))
+                                .isTrue();
+            }
+        }
+        assertThat(voters).hasSize(3).contains(group.leader());
+        assertThat(voters.stream().filter(this::isLive).count()).isGreaterThanOrEqualTo(2);
+        return new Membership(voters, List.of(), learners, List.of(), false);
+    }
+
+    private boolean isLive(NodeId node) {
+        return nodes.get(node).isLive();
+    }
+
+    private void set(NodeRecord node, Liveness liveness) {
+        nodes.put(node.id(), new Roster.Sight(node, liveness, true, Greeting.Stats.EMPTY));
+    }
+
+    private static GroupReport with(GroupReport group, NodeId leader, Membership members) {
+        return new GroupReport(
+                group.id(),
+                leader,
+                group.term(),
+                members,
+                group.keys(),
+                group.load(),
+                true,
+                group.mergePartner());
+    }
+}

@@ -1,0 +1,298 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.Unpinned;
+import io.quorate.raftstore.placement.report.Greeting;
+import io.quorate.raftstore.placement.report.GroupReport;
+import io.quorate.raftstore.placement.report.Roster;
+import io.quorate.raftstore.placement.report.StoreReport;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The next step for one group.
+///
+/// Members are `1 2 3 learner 4`, or `1 2 4 from 1 2 3` while they change; the first voter leads. Nodes are `1 2? 3!`:
+/// the second unreachable, the third dead. `4-` is decommissioning, `5#` has no room, and `6a` is in zone a.
+class SchedulerTest {
+    private static final GroupId GROUP = new GroupId(2);
+    private static final KeySpan ALL = new KeySpan(ByteSlice.EMPTY, null);
+
+    @ParameterizedTest(name = "{0} on {1}: {2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1 2 3              | 1 2 3            | nothing
+                    1 2 3              | 1 2 3 4          | nothing
+                    1                  | 1                | nothing
+                    # A missing voter is added as a learner, then promoted.
+                    1 2                | 1 2 3            | learner 3
+                    1 2 learner 3      | 1 2 3            | voter 3
+                    1 2                | 1 2 3?           | nothing
+                    1 2                | 1 2 3!           | nothing
+                    1                  | 1 2 3            | learner 2
+                    1 2                | 1 2 3# 4         | learner 4
+                    1 2                | 1 2 3- 4         | learner 4
+                    # A dead voter leaves only in the change that brings its successor.
+                    1 2 3              | 1 2 3!           | nothing
+                    1 2 3              | 1 2 3! 4         | learner 4
+                    1 2 3              | 1 2 3? 4         | nothing
+                    1 2 3 learner 4    | 1 2 3! 4         | replace 3 4
+                    1 2 3              | 1 2 4            | learner 4
+                    1 2 3 learner 4    | 1 2 4            | replace 3 4
+                    1 2 3 learner 4    | 1 2 3? 4         | replace 3 4
+                    1 2 learner 4      | 1 2! 3! 4        | voter 4
+                    # A learner that does not come leaves, unless there is no other.
+                    1 2 learner 4      | 1 2 3 4!         | remove 4
+                    1 2 learner 4      | 1 2 3 4?         | remove 4
+                    1 2 learner 3      | 1 2 3?           | nothing
+                    1 2 3 learner 4    | 1 2 3 4?         | remove 4
+                    1 2 3 learner 4    | 1 2 3 4-         | remove 4
+                    # One change at a time.
+                    1 2 4 from 1 2 3   | 1 2 3! 4         | nothing
+                    # Surplus voters leave, the unhealthy first, and never the majority of the live ones.
+                    1 2 3 4 5          | 1 2 3 4? 5       | remove 4
+                    1 2 3 4 5          | 1 2 3- 4? 5?     | nothing
+                    # Decommissioning: a leader hands over first, if anybody can take over.
+                    1 2 3              | 1 2 3- 4         | learner 4
+                    1 2 3              | 1 2 3-           | nothing
+                    1 2 3              | 1- 2- 3 4 5      | leader 3
+                    1 2 3              | 1- 2- 3- 4 5 6   | learner 4
+                    1 2 3 learner 4    | 1- 2- 3- 4 5 6   | replace 2 4
+                    1 2 3 learner 4    | 1 2- 3! 4        | replace 3 4
+                    # Zones.
+                    1 2                | 1a 2b 3a 4c      | learner 4
+                    1 2                | 1a 2b 3a 4c?     | learner 3
+                    1 2 3              | 1a 2b 3a 4c      | learner 4
+                    1 2 3 learner 4    | 1a 2b 3a 4c      | replace 3 4
+                    1 2 3              | 1a 2b 3a 4b      | nothing
+                    1 2 3              | 1a 2b 3c! 4a 5c  | learner 5
+                    1 2 3 learner 4    | 1a 2b 3c 4a      | remove 4
+                    """)
+    void nextStep(String members, String nodes, String expected) {
+        assertThat(plan(nodes, ReplicaPolicy.DEFAULT, report(members))).isEqualTo(expected);
+    }
+
+    @Test
+    void aPolicyAddsVotersAndAnUnknownOneRemovesNone() {
+        KeySpan table = new KeySpan(ByteSlice.utf8("t1"), ByteSlice.utf8("t2"));
+        ReplicaPolicy five = new ReplicaPolicy(List.of(new ReplicaPolicy.Rule(table, 5)));
+        assertThat(plan("1 2 3 4 5", five, report("1 2 3"))).isEqualTo("learner 4");
+        assertThat(plan("1 2 3 4 5", five, report("1 2 3 4 5"))).isEqualTo("nothing");
+        assertThat(plan("1 2 3 4 5", null, report("1 2 3 4 5"))).isEqualTo("nothing");
+        assertThat(five.replicasOf(new KeySpan(ByteSlice.EMPTY, ByteSlice.utf8("t1")))).isZero();
+        assertThat(five.replicasOf(new KeySpan(ByteSlice.utf8("t2"), null))).isZero();
+    }
+
+    @Test
+    void aFreshPinBringsAReplicaToItsTarget() {
+        assertThat(plan("1 2 3 4", null, report("1 2 3"), pin(4, 1_000))).isEqualTo("learner 4");
+        assertThat(plan("1 2 3 4", null, report("1 2 3"), pin(4, 90_000))).isEqualTo("nothing");
+        assertThat(plan("1 2 3 4", null, report("1 2 3"), pin(4, 9_000), pin(1, 1_000)))
+                .isEqualTo("nothing");
+    }
+
+    @ParameterizedTest(name = "{0} on {1}: {2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1 2 3           | 1 2 3 4 5 6  | nothing
+                    2 3 4           | 1 2 3 4 5 6  | learner 1
+                    2 3 4 learner 1 | 1 2 3 4 5 6  | replace 4 1
+                    4 2 3           | 1 2 3 4 5 6  | leader 2
+                    4 5 6           | 1 2 3 4 5 6  | learner 1
+                    4 5 6 learner 1 | 1 2 3 4 5 6  | replace 5 1
+                    4 5 6           | 1 2 3? 4 5 6 | nothing
+                    """)
+    void aPartnerMovesToTheNodesOfItsNeighbour(String partner, String nodes, String expected) {
+        NodeId one = new NodeId(1);
+        GroupReport anchor =
+                new GroupReport(
+                        new GroupId(GROUP.value() + 1),
+                        one,
+                        1,
+                        members("1 2 3"),
+                        ALL,
+                        0,
+                        true,
+                        GROUP);
+        StoreReport ofAnchor =
+                new StoreReport(one, List.of(anchor), List.of(), List.of(), List.of());
+        assertThat(plan(nodes, ReplicaPolicy.DEFAULT, ofAnchor, report(partner)))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aPinThatItsTargetReportsBringsTheLeaderBackUnlessItWasReleased() {
+        StoreReport held = pin(2, 86_400_000);
+        assertThat(plan("1 2 3", null, report("1 2 3"), held)).isEqualTo("leader 2");
+        assertThat(plan("1 2- 3", null, report("1 2 3"), held)).isEqualTo("nothing");
+        assertThat(plan("1 2 3", null, report("1 2 3"), pin(3, 90_000))).isEqualTo("nothing");
+        assertThat(
+                        plan(
+                                "1 2 3",
+                                null,
+                                report("1 2 3"),
+                                held,
+                                pin(Unpinned.ANYWHERE.value(), 1_000)))
+                .isEqualTo("nothing");
+    }
+
+    @Test
+    void aReplicaThatMissedItsRemovalIsEvicted() {
+        StoreReport stale =
+                new StoreReport(new NodeId(4), List.of(), List.of(GROUP), List.of(), ids("1 2 4"));
+        assertThat(plan("1 2 3 4", null, report("1 2 3"), stale)).isEqualTo("evict 4");
+    }
+
+    @Test
+    void aNodeIsDrainedOnlyWhenEveryKeyHasALeaderWithoutIt() {
+        StoreReport lagging =
+                new StoreReport(new NodeId(2), List.of(), List.of(GROUP), List.of(), ids("1 2 4"));
+        StoreReport firstHalf = report("1 2 3", new KeySpan(ByteSlice.EMPTY, ByteSlice.utf8("m")));
+        StoreReport secondHalf = report("2 1 3", new KeySpan(ByteSlice.utf8("m"), null));
+        assertThat(state("1 2 3 4-", null, firstHalf, secondHalf).drained()).isEqualTo(ids("4"));
+        assertThat(state("1 2 3 4-", null, firstHalf).drained()).isEmpty();
+        assertThat(state("1 2 3 4-", null, secondHalf).drained()).isEmpty();
+        assertThat(state("1 2 3 4-", null, report("1 2 3 learner 4")).drained()).isEmpty();
+        assertThat(state("1 2 3 4-", null, report("1 2 3"), lagging).drained()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0} on {1}: {2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1 2 3              | 1# 2 3        | 2 3
+                    1 2 3 learner 4    | 1# 2 3 4      | 2 3
+                    1 2 3              | 1# 2? 3       | 3
+                    1 2 3              | 1# 2# 3       | 3
+                    1 2 3              | 1# 2- 3       | 3
+                    1 2 3              | 1# 2- 3!      | 2
+                    1 2 3              | 1# 2# 3!      | nobody
+                    """)
+    void groupsOfNodeOneAreInheritedBy(String members, String nodes, String expected) {
+        String heirs =
+                IntStream.range(0, 4)
+                        .mapToObj(
+                                group -> roster(nodes).heir(members(members), new NodeId(1), group))
+                        .map(heir -> heir == null ? "nobody" : String.valueOf(heir.value()))
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(" "));
+        assertThat(heirs).isEqualTo(expected);
+    }
+
+    private static String plan(
+            String nodes, @Nullable ReplicaPolicy policy, StoreReport... reports) {
+        List<Operator> operators = Scheduler.plan(state(nodes, policy, reports));
+        return operators.isEmpty()
+                ? "nothing"
+                : operators.stream().map(SchedulerTest::describe).collect(Collectors.joining(", "));
+    }
+
+    private static ClusterState state(
+            String nodes, @Nullable ReplicaPolicy policy, StoreReport... reports) {
+        return new ClusterState(
+                roster(nodes), List.of(reports), PlacementConfig.STANDARD, policy, null, true);
+    }
+
+    private static StoreReport report(String members) {
+        return report(members, ALL);
+    }
+
+    private static StoreReport report(String text, KeySpan keys) {
+        NodeId leader = ids(text.substring(0, 1)).getFirst();
+        Membership members = members(text);
+        GroupReport group = new GroupReport(GROUP, leader, 1, members, keys, 0, true, null);
+        return new StoreReport(leader, List.of(group), List.of(), List.of(), members.all());
+    }
+
+    private static StoreReport pin(int target, long ageMillis) {
+        StoreReport.Pin pin = new StoreReport.Pin(GROUP, new NodeId(target), ageMillis);
+        return new StoreReport(new NodeId(2), List.of(), List.of(), List.of(pin), List.of());
+    }
+
+    private static Membership members(String text) {
+        String[] joint = text.split(" from ", -1);
+        String[] parts = joint[0].split(" learner ", -1);
+        return new Membership(
+                ids(parts[0]),
+                joint.length > 1 ? ids(joint[1]) : List.of(),
+                parts.length > 1 ? ids(parts[1]) : List.of(),
+                List.of(),
+                true);
+    }
+
+    private static List<NodeId> ids(String text) {
+        return Stream.of(text.split(" ")).map(id -> new NodeId(Integer.parseInt(id))).toList();
+    }
+
+    private static Roster roster(String text) {
+        TreeMap<NodeId, Roster.Sight> nodes = new TreeMap<>();
+        for (String node : text.split(" ", -1)) {
+            NodeId id = ids(node.substring(0, 1)).getFirst();
+            NodeRecord record = NodeRecord.of(id, "", node.replaceAll("[^a-z]", ""));
+            Liveness liveness =
+                    node.contains("!")
+                            ? Liveness.DEAD
+                            : node.contains("?") ? Liveness.UNREACHABLE : Liveness.LIVE;
+            nodes.put(
+                    id,
+                    new Roster.Sight(
+                            node.contains("-")
+                                    ? record.withState(NodeRecord.State.DECOMMISSIONING)
+                                    : record,
+                            liveness,
+                            true,
+                            new Greeting.Stats(
+                                    0,
+                                    0,
+                                    0,
+                                    false,
+                                    !node.contains("#"),
+                                    true,
+                                    false,
+                                    0,
+                                    null,
+                                    false)));
+        }
+        return new Roster(nodes);
+    }
+
+    private static String describe(Operator operator) {
+        return switch (operator.step()) {
+            case Operator.TransferLeader(NodeId target, _) -> "leader " + target.value();
+            case Operator.Evict(NodeId node) -> "evict " + node.value();
+            case Operator.ChangeMembers(MemberChange(List<MemberChange.Part> parts)) -> {
+                int first = parts.getFirst().node().value();
+                yield parts.size() == 2
+                        ? "replace " + parts.getLast().node().value() + " " + first
+                        : switch (parts.getFirst().kind()) {
+                            case ADD_LEARNER -> "learner " + first;
+                            case ADD_VOTER -> "voter " + first;
+                            case REMOVE -> "remove " + first;
+                        };
+            }
+        };
+    }
+}

@@ -1,0 +1,155 @@
+package io.quorate.region.replica.concurrency;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Promise;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// Lets one command at a time work on a key: from reading the key's records until what it wants to
+/// write is applied, or certainly will not be in this term.
+///
+/// A command queues up at all its keys in one step and runs when it is first at each, so commands get
+/// their turn in the order they came and never wait for each other in a circle.
+public final class Latches {
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /// Who holds a key. Guarded by `lock`.
+    private final Map<ByteSlice, Holding> holders = new HashMap<>();
+
+    /// Who waits for a key, in the order they came; few keys have anybody. Guarded by `lock`.
+    private final Map<ByteSlice, Deque<Holding>> waiting = new HashMap<>();
+
+    /// A command's place in the queues of its keys.
+    public final class Holding {
+        /// Each once.
+        private final List<ByteSlice> keys;
+
+        private final Promise<Boolean> turn = new Promise<>();
+
+        /// Keys at which it is not first yet. Guarded by `lock`.
+        private int awaited;
+
+        private boolean released;
+
+        private Holding(int keysMax) {
+            keys = new ArrayList<>(keysMax);
+        }
+
+        public boolean isFirst() {
+            return turn.isDone();
+        }
+
+        /// Gives the keys to the next in line. Only once.
+        public void release() {
+            leave(this);
+        }
+    }
+
+    /// Waits until the place is first at all its keys; null if that took longer than `timeoutNanos`.
+    public @Nullable Holding await(Env env, Holding holding, long timeoutNanos) {
+        if (holding.turn.await(env, timeoutNanos) == null) {
+            holding.release();
+            return null;
+        }
+        return holding;
+    }
+
+    /// A place at the head of one key's queue, to be awaited or released. It waits for no other key, so it closes no
+    /// circle.
+    Holding reserve(ByteSlice key) {
+        Holding holding = new Holding(1);
+        holding.keys.add(key);
+        lock.lock();
+        try {
+            if (holders.putIfAbsent(key, holding) == null) {
+                holding.turn.complete(true);
+            } else {
+                waiting.computeIfAbsent(key, _ -> new ArrayDeque<>()).addFirst(holding);
+                holding.awaited = 1;
+            }
+        } finally {
+            lock.unlock();
+        }
+        return holding;
+    }
+
+    /// Whether a command waits for one of the keys.
+    public boolean hasWaiters(List<ByteSlice> keys) {
+        lock.lock();
+        try {
+            return !waiting.isEmpty() && keys.stream().anyMatch(waiting::containsKey);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// A place in the queues of all the keys, to be awaited or released.
+    public Holding enqueue(List<ByteSlice> keys) {
+        Holding holding = new Holding(keys.size());
+        lock.lock();
+        try {
+            for (ByteSlice key : keys) {
+                Holding holder = holders.putIfAbsent(key, holding);
+                if (holder == holding || holder != null && !queue(key, holding)) {
+                    continue; // met before
+                }
+                holding.keys.add(key);
+            }
+            if (holding.awaited == 0) {
+                holding.turn.complete(true);
+            }
+        } finally {
+            lock.unlock();
+        }
+        return holding;
+    }
+
+    /// False where it stands there already.
+    private boolean queue(ByteSlice key, Holding holding) {
+        Deque<Holding> queue = waiting.computeIfAbsent(key, _ -> new ArrayDeque<>());
+        if (queue.peekLast() == holding) {
+            return false;
+        }
+        queue.add(holding);
+        holding.awaited++;
+        return true;
+    }
+
+    private void leave(Holding holding) {
+        lock.lock();
+        try {
+            Check.that(!holding.released, "latches are released once");
+            holding.released = true;
+            for (ByteSlice key : holding.keys) {
+                Deque<Holding> queue = waiting.isEmpty() ? null : waiting.get(key);
+                if (queue == null) {
+                    Check.that(
+                            holders.remove(key) == holding, "who waits for a key stands in line");
+                    continue;
+                }
+                if (holders.get(key) != holding) {
+                    queue.remove(holding);
+                } else {
+                    Holding next = queue.remove();
+                    holders.put(key, next);
+                    if (--next.awaited == 0) {
+                        next.turn.complete(true);
+                    }
+                }
+                if (queue.isEmpty()) {
+                    waiting.remove(key);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorate.sql.compare.queries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sql.compare.Answer;
+import io.quorate.sql.compare.Chance;
+import io.quorate.sql.compare.Comparison;
+import io.quorate.sql.compare.PostgresServer;
+import io.quorate.sql.compare.QuorateSource;
+import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.statistics.Statistics;
+import io.quorate.sql.script.LoneNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+
+/// Generated join trees give PostgreSQL's answers under plans of all shapes: the planner is told other table sizes for
+/// each query, and repeats it without one of the rules for joins.
+class JoinTreesTest {
+    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final int QUERIES =
+            Integer.getInteger("quorate.queries", Boolean.getBoolean("quorate.full") ? 5_000 : 80);
+
+    private static final List<PlannerRule> JOIN_RULES =
+            List.of(
+                    PlannerRule.MOVE_OUTER_JOINS,
+                    PlannerRule.BATCHED_JOIN,
+                    PlannerRule.REORDER_JOINS,
+                    PlannerRule.HASH_JOIN,
+                    PlannerRule.COMMUTE_JOINS,
+                    PlannerRule.FILTER_INTO_JOIN,
+                    PlannerRule.PULL_UP_PROJECTIONS);
+
+    /// A handful of rows, so that batches overflow.
+    private static final long ROW_BYTES = 2000;
+
+    private int number;
+
+    @Test
+    void answersAreThoseOfPostgres() throws IOException, InterruptedException {
+        Optional<PostgresServer> found = PostgresServer.start();
+        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
+        LoneNode roomy = new LoneNode();
+        LoneNode cramped = LoneNode.fromDisk(ROW_BYTES);
+        List<Answer.Source> sources = new ArrayList<>();
+        try (PostgresServer server = found.get();
+                Answer.Source postgres = server.connect()) {
+            for (Answer.Source source :
+                    List.of(
+                            postgres,
+                            new QuorateSource(roomy.engine()),
+                            new QuorateSource(cramped.engine()))) {
+                SampleTables.statements(SEED)
+                        .forEach(statement ->
+                                assertThat(source.ask(statement)).isInstanceOf(Answer.Rows.class));
+                sources.add(source);
+            }
+            List<Answer.Source> planners = new ArrayList<>();
+            planners.add(planning(roomy, EnumSet.allOf(PlannerRule.class)));
+            planners.add(planning(cramped, EnumSet.allOf(PlannerRule.class)));
+            JOIN_RULES.forEach(
+                    rule -> planners.add(planning(roomy, EnumSet.complementOf(EnumSet.of(rule)))));
+            sources.addAll(planners);
+            List<Comparison> comparisons =
+                    planners.stream().map(each -> new Comparison(postgres, each)).toList();
+            int batched = 0;
+            for (;
+                    number < QUERIES && comparisons.stream().noneMatch(Comparison::isFull);
+                    number++) {
+                Queries.Query query = JoinTreeQueries.query(SEED, number);
+                comparisons.get(number % 2).compare(number, query.sql(), query.judge());
+                comparisons
+                        .get(2 + number % JOIN_RULES.size())
+                        .compare(number, query.sql(), query.judge());
+                if (batched < QUERIES / 20
+                        && planners.getFirst().ask("EXPLAIN " + query.sql())
+                                instanceof Answer.Rows plan) {
+                    batched +=
+                            plan.rows().stream().anyMatch(line -> line.contains("Batched")) ? 1 : 0;
+                }
+            }
+            assertThat(comparisons.stream().map(Comparison::finish).collect(Collectors.joining()))
+                    .isEmpty();
+            assertThat(batched).as("plans with a batched join").isEqualTo(QUERIES / 20);
+        } finally {
+            sources.forEach(Answer.Source::close);
+        }
+    }
+
+    private Answer.Source planning(LoneNode node, Set<PlannerRule> rules) {
+        Statistics sizes =
+                table ->
+                        new Chance(number, table.name().hashCode())
+                                .oneOf(
+                                        List.of(
+                                                10, 10, 1_000, 1_000, 1_000, 20_000, 20_000,
+                                                5_000_000));
+        return QuorateSource.withoutStages(node.engine(new Planner(sizes, rules)));
+    }
+}

@@ -1,0 +1,118 @@
+package io.quorate.sql.optimize.physical.scan;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.Distribution;
+import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.metadata.Selectivities;
+import io.quorate.sql.optimize.physical.operator.PhysicalOperator;
+import io.quorate.sql.optimize.physical.operator.PlanBuilder;
+import io.quorate.sql.optimize.physical.operator.PlanOutput;
+import io.quorate.sql.optimize.physical.operator.Requirement;
+import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.range.Slots;
+import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.range.TermEstimate;
+import io.quorate.sql.optimize.rel.LogicalScan;
+import io.quorate.sql.optimize.rel.Nodes;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the ranges of an access path, in the direction that gives the required order.
+public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOperator {
+    /// The fraction of an ordered scan that its filter is assumed to reject before any row passes. Filters often correlate
+    /// with the order, as finished jobs do with their ids, and statistics do not show that.
+    private static final double REJECTED_FIRST = 0.01;
+
+    /// What a path costs for one set of operands.
+    ///
+    /// @param firstSlot where the table's columns begin in the row that the path's conjuncts read
+    /// @param fraction of its rows that are read
+    public static Cost cost(
+            LogicalScan scan, AccessPath path, int firstSlot, boolean covering, double fraction) {
+        TableRead read = scan.read();
+        TableDescriptor table = read.requireTable();
+        TermEstimate search =
+                path.estimateSearch(table, each -> Selectivities.ofScan(scan, firstSlot).of(each));
+        Cost cost = Cost.ZERO;
+        double rows = 0;
+        List<Expr> evaluated = new ArrayList<>(path.rest());
+        if (search == null || path.isUnion()) {
+            rows = entries(scan, path, firstSlot) * fraction;
+            cost = CostModel.indexScan(table, path, covering, rows);
+        }
+        if (search != null) {
+            double tableRows = scan.getTable().getRowCount();
+            double entries = search.sorted() + (search.entries() - search.sorted()) * fraction;
+            double found = Math.max(1, tableRows * search.rows()) * fraction;
+            cost = cost.plus(CostModel.termSearch(table, tableRows * entries, found));
+            rows += found;
+            evaluated.addAll(search.isExact() ? List.of() : path.rechecked());
+        }
+        evaluated.removeIf(each -> !Slots.isOn(each, firstSlot, Integer.MAX_VALUE));
+        evaluated.replaceAll(each -> Exprs.shift(each, -firstSlot));
+        return cost.plus(CostModel.filter(read, evaluated, rows));
+    }
+
+    private static double entries(LogicalScan scan, AccessPath path, int firstSlot) {
+        if (path.isPoint()) {
+            return path.seeks();
+        }
+        double selectivity = path.selectivity(Selectivities.ofScan(scan, firstSlot)::of);
+        return Math.max(path.seeks(), scan.getTable().getRowCount() * selectivity);
+    }
+
+    @Override
+    public List<RelNode> inputs() {
+        return List.of();
+    }
+
+    @Override
+    public @Nullable List<Requirement> requirements(Requirement required) {
+        return directed(required) == null ? null : List.of();
+    }
+
+    @Override
+    public Cost cost(Requirement required) {
+        if (!required.isOrdered() && !path.isConstrained()) {
+            return Cost.INFINITE;
+        }
+        // A union collects all row keys before it returns the first row.
+        double fraction = path.isUnion() ? 1 : required.fraction();
+        if (required.isOrdered() && !path.rest().isEmpty()) {
+            fraction += (1 - fraction) * REJECTED_FIRST;
+        }
+        return cost(scan, path, 0, scan.read().isCoveredBy(path, path.rest()), fraction);
+    }
+
+    @Override
+    public @Nullable Cost stagedCost() {
+        // The gateway reads the rows and sends them to the tasks.
+        return !scan.read().scan().withKey()
+                        && Nodes.types(scan).stream().allMatch(Distribution::isPortable)
+                ? cost(Requirement.NONE).plus(CostModel.shuffle(Metadata.rows(scan)))
+                : null;
+    }
+
+    @Override
+    public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
+        return PlanOutput.of(
+                scan.read()
+                        .indexScan(
+                                Check.present(directed(required), "the path has the order"),
+                                builder.compiler(),
+                                Metadata.rows(scan)));
+    }
+
+    private @Nullable AccessPath directed(Requirement required) {
+        return required.isOrdered()
+                ? path.orderedBy(required.mapKeys(key -> scan.read().typed(key, 0)).order())
+                : path;
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorate.sql.parse.source;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Keeps passwords out of the statement texts that are shown. It does not parse, so that it also works for a text
+/// that is misspelt or cut off; everything after the first password is dropped with it.
+public final class PasswordText {
+    private static final Pattern KEYWORD = Pattern.compile("(?i)\\bpassword\\b");
+    private static final Pattern BEFORE_LITERAL =
+            Pattern.compile("(?i)(?<!')\\bpassword(?=\\s*+(?:e?'|u&'|\\$(?!\\d)|/\\*|--))");
+    private static final Pattern ROLE_STATEMENT =
+            Pattern.compile("(?i)\\b(?:create|alter)\\s++(?:role|user|group)\\b");
+
+    private PasswordText() {}
+
+    public static String redacted(String sql) {
+        int start = start(sql);
+        return start < 0 ? sql : sql.substring(0, start) + " '********'";
+    }
+
+    /// A syntax error, without the token that it quotes if that may be a password.
+    public static QuorateException redacted(QuorateException error, String sql) {
+        int start = start(sql);
+        if (start < 0
+                || error.code() != ErrorCode.SYNTAX_ERROR
+                || !error.message().contains("\"")
+                || (error.position() > 0 && error.position() <= sql.codePointCount(0, start))) {
+            return error;
+        }
+        return new QuorateException(ErrorCode.SYNTAX_ERROR, "syntax error at or after a password")
+                .withPosition(error.position());
+    }
+
+    /// Where the word PASSWORD ends that a password may follow; -1 if there is none.
+    private static int start(String sql) {
+        Matcher literal = BEFORE_LITERAL.matcher(sql);
+        int start = literal.find() ? literal.end() : -1;
+        Matcher statement = ROLE_STATEMENT.matcher(sql);
+        Matcher keyword = KEYWORD.matcher(sql);
+        if (statement.find() && keyword.find(statement.end())) {
+            start = start < 0 ? keyword.end() : Math.min(start, keyword.end());
+        }
+        return start;
+    }
+}

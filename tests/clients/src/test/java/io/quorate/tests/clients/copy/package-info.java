@@ -1,0 +1,5 @@
+/// COPY through pgjdbc.
+@NullMarked
+package io.quorate.tests.clients.copy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// The JDBC API through pgjdbc.
+@NullMarked
+package io.quorate.tests.clients.jdbc;
+
+import org.jspecify.annotations.NullMarked;

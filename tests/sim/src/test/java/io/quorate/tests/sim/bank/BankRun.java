@@ -1,0 +1,166 @@
+package io.quorate.tests.sim.bank;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.FaultKind;
+import io.quorate.sim.FaultPlan;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.HaltJudge;
+import io.quorate.tests.sim.LeaderMover;
+import io.quorate.tests.sim.Worker;
+import io.quorate.tests.sim.Workers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a bank on a cluster of three nodes, under faults drawn from the seed: clients on every
+/// node move money, count it and use registers, and die with their node.
+final class BankRun implements AutoCloseable {
+    private static final Duration OPENING_MAX = Duration.ofSeconds(30);
+    private static final Duration FAULTS_LAST = Duration.ofSeconds(6);
+
+    private static final Duration WHOLE_WITHIN = Duration.ofSeconds(60);
+
+    /// Placement limits its rate: a leader rebuilds four replicas in three rounds of a second.
+    private static final Duration REBUILD_PER_REGION = Duration.ofMillis(750);
+
+    private static final FaultPlan LOSING_DISKS =
+            new FaultPlan(
+                    List.of(
+                            FaultKind.KILL,
+                            FaultKind.POWER_LOSS,
+                            FaultKind.PARTITION,
+                            FaultKind.BAD_NETWORK),
+                    Duration.ofSeconds(40),
+                    Duration.ofSeconds(10),
+                    Duration.ofSeconds(2));
+
+    private final SimWorld world;
+    private final FaultPlan plan;
+    private final Cluster cluster;
+    private final BankBook book = new BankBook();
+    private final RegisterHistory registers = new RegisterHistory();
+    private final Workers workers;
+    private final long thinkNanosMax;
+    private @Nullable DiskLoser loser;
+    private int lives;
+    private boolean open;
+
+    /// What came of a run.
+    record Outcome(
+            long traceHash,
+            long steps,
+            int committed,
+            int audits,
+            int faults,
+            long swept,
+            long splits) {}
+
+    /// Prints what came of the runs of the given seeds, for another JVM to be compared with.
+    public static void main(String[] seeds) {
+        for (String seed : seeds) {
+            System.out.println(run(Long.parseLong(seed), Cluster.Switches.NONE));
+        }
+    }
+
+    static Outcome run(long seed, Cluster.Switches switches) {
+        try (BankRun run = new BankRun(seed, switches, null)) {
+            return run.run();
+        }
+    }
+
+    /// One in which nodes lose their disks, besides other faults. Returns how many.
+    static int runLosingDisks(long seed, Cluster.Switches switches) {
+        try (BankRun run = new BankRun(seed, switches, LOSING_DISKS)) {
+            run.loser = new DiskLoser(run.world, run.cluster);
+            long splits = run.run().splits();
+            Duration limit = WHOLE_WITHIN.plus(REBUILD_PER_REGION.multipliedBy(splits));
+            // Asking after every step would take most of the run's time.
+            for (int s = 0; s < limit.toSeconds() && !run.cluster.isWhole(); s++) {
+                run.world.runFor(Duration.ofSeconds(1));
+            }
+            assertThat(run.cluster.isWhole())
+                    .as("every node votes in every group again: %s", run.cluster)
+                    .isTrue();
+            return run.loser.lost();
+        }
+    }
+
+    /// @param given the faults; drawn from the seed where null
+    private BankRun(long seed, Cluster.Switches switches, @Nullable FaultPlan given) {
+        world = new SimWorld(seed);
+        SimRandom random = world.random("run");
+        plan = given == null ? FaultPlan.drawn(random, FAULTS_LAST) : given;
+        workers = new Workers(world, plan);
+        thinkNanosMax = random.between(30_000_000, 300_000_000);
+        cluster = new Cluster(world, switches, Cluster.drawSplits(world), this::startWorkers);
+    }
+
+    /// Runs and judges: throws an AssertionError if a promise was broken.
+    private Outcome run() {
+        openBank();
+        if (loser != null) {
+            loser.start(plan.length());
+        }
+        int faults = workers.workThroughFaults();
+        assertThat(book.committed()).as("transfers that committed").isPositive();
+        assertThat(book.audits()).as("audits").isPositive();
+        new BankClosing(world, cluster.node(Cluster.NODES.getLast())).judge(book);
+        registers.judge();
+        HaltJudge.judge(world, plan);
+        return new Outcome(
+                world.traceHash(),
+                world.steps(),
+                book.committed(),
+                book.audits(),
+                faults,
+                cluster.swept(),
+                cluster.automaticSplits());
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+
+    private void openBank() {
+        assertThat(world.runUntil(cluster::isOpen, OPENING_MAX)).as("the nodes open").isTrue();
+        Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
+        world.run(first.env(), () -> new BankOpening(first).open());
+        open = true;
+        Cluster.NODES.forEach(id -> startWorkers(cluster.node(id)));
+    }
+
+    /// In each life of a node, once the bank is open.
+    private void startWorkers(Cluster.Node node) {
+        if (!open) {
+            return;
+        }
+        int life = ++lives;
+        List<Worker> started = new ArrayList<>();
+        for (int number = 0; number < 2; number++) {
+            String name = life + "-" + number;
+            BankClient client = new BankClient(node, name, world.random("client " + name), book);
+            started.add(worker(node, "transfers " + name, client::transfer));
+        }
+        String name = Integer.toString(life);
+        BankClient auditor = new BankClient(node, name, world.random("auditor " + name), book);
+        started.add(worker(node, "audits " + name, auditor::audit));
+        TxnRegisterClient register =
+                new TxnRegisterClient(
+                        world, node, life, world.random("register client " + name), registers);
+        started.add(worker(node, "registers " + name, register::operate));
+        LeaderMover mover = new LeaderMover(node, world.random("mover " + name));
+        started.add(
+                new Worker(world, node.env(), "moves " + name, 20 * thinkNanosMax, mover::move));
+        workers.started(node.id(), started);
+    }
+
+    private Worker worker(Cluster.Node node, String name, BooleanSupplier work) {
+        return new Worker(world, node.env(), name, thinkNanosMax, work);
+    }
+}

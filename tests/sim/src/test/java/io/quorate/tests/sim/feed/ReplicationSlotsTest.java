@@ -1,0 +1,326 @@
+package io.quorate.tests.sim.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Promise;
+import io.quorate.common.env.Tasks;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.SplitConfig;
+import io.quorate.region.api.KeyRange;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.sql.internal.replication.ChangeStream;
+import io.quorate.sql.internal.replication.ReplicationSession;
+import io.quorate.tests.sim.schema.Gateways;
+import io.quorate.txn.api.Transaction;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Slots beside open transactions, and on a cluster that keeps old versions for a second.
+class ReplicationSlotsTest {
+    private static final String CREATE =
+            "SELECT pg_create_logical_replication_slot('s', 'pgoutput')";
+    private static final String STATUS = "SELECT wal_status FROM pg_replication_slots";
+
+    private static final String KINDS =
+            """
+            SELECT coalesce(string_agg(chr(get_byte(data, 0)), ''), '')
+            FROM pg_logical_slot_peek_binary_changes('s', NULL, NULL, 'proto_version', '1', 'publication_names', 'p')\
+            """;
+
+    private final SimWorld world = new SimWorld(1);
+    private final SimRandom random = world.random("test");
+    private final Gateways gateways = Gateways.withHolds(world, SplitConfig.STANDARD);
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    @Test
+    void noUnloggedChangeCommitsAfterATableIsCaptured() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "CREATE TABLE t (id int)",
+                            "CREATE TABLE later (id int)",
+                            "CREATE PUBLICATION p FOR TABLE t");
+                    requireWaitForWriterOf("t", CREATE);
+                    requireWaitForWriterOf("later", "ALTER PUBLICATION p ADD TABLE later");
+                    assertThat(run(KINDS)).isEqualTo("");
+                    run("INSERT INTO t VALUES (2)", "INSERT INTO later VALUES (2)");
+                    assertThat(run(KINDS)).isEqualTo("BRICBRIC");
+                });
+    }
+
+    @Test
+    void aTransactionWithAnOlderSchemaLogsOrFails() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "ALTER SYSTEM SET history_retention = '10min'",
+                            "CREATE TABLE t (id int)",
+                            "CREATE TABLE later (id int)",
+                            "CREATE PUBLICATION p FOR TABLE t");
+                    String drop = "SELECT pg_drop_replication_slot('s')";
+                    assertThat(after("INSERT INTO t VALUES (1)", CREATE)).isEqualTo("40001");
+                    assertThat(
+                                    after(
+                                            "INSERT INTO later VALUES (1)",
+                                            "ALTER PUBLICATION p ADD TABLE later"))
+                            .isEqualTo("40001");
+                    run(drop, "DROP PUBLICATION p", "CREATE PUBLICATION p FOR ALL TABLES");
+                    assertThat(
+                                    after(
+                                            "INSERT INTO t VALUES (1)",
+                                            "DROP TABLE t",
+                                            CREATE,
+                                            "FLASHBACK TABLE t TO BEFORE DROP"))
+                            .isEqualTo("40001");
+                    run(drop);
+                    assertThat(after("CREATE TABLE made AS SELECT 1 AS id", CREATE))
+                            .isIn("40001", "BRIC");
+                    run(drop);
+                    assertThat(
+                                    after(
+                                            "CREATE TABLE new (id int); INSERT INTO new VALUES (1)",
+                                            CREATE))
+                            .isIn("40001", "BRIC");
+                });
+    }
+
+    /// The SQLSTATE or the messages of a transaction that takes its snapshot before another session's statements.
+    private Object after(String writes, String... others) {
+        return gateways.call(
+                random,
+                (_, sql) -> {
+                    sql.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
+                    sql.execute("SELECT count(*) FROM pg_class");
+                    run(others);
+                    try {
+                        List.of(writes.split("; ")).forEach(sql::execute);
+                        sql.execute("COMMIT");
+                    } catch (QuorateException error) {
+                        return error.sqlState();
+                    }
+                    return run(KINDS);
+                });
+    }
+
+    @Test
+    void rowsOfThePastAreLoggedOrRefusedOrAnnounced() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "ALTER SYSTEM SET history_retention = '10min'",
+                            "CREATE TABLE t (id int)",
+                            "INSERT INTO t VALUES (1), (2)",
+                            "CREATE PUBLICATION p FOR ALL TABLES",
+                            CREATE);
+                    sleep(1);
+                    run("CREATE TABLE old AS SELECT * FROM t AS OF SYSTEM TIME '-500ms'");
+                    run("TRUNCATE t");
+                    gateways.call(
+                            random,
+                            (_, sql) -> {
+                                String back = "FLASHBACK TABLE t TO BEFORE TRUNCATE";
+                                assertThatThrownBy(() -> sql.execute(back))
+                                        .hasMessageContaining("a replication slot follows it");
+                                sql.execute(back + " RENAME TO copy");
+                                return assertThat(sql.takeNotices())
+                                        .contains(
+                                                "table \"copy\" is published, but its restored rows are not streamed");
+                            });
+                    run("INSERT INTO copy VALUES (3)");
+                    assertThat(run(KINDS)).isEqualTo("BRIIC" + "BRTC" + "BRIC");
+                });
+    }
+
+    @Test
+    void aNameMeansThePublicationThatHadItAtTheTimeOfTheChange() {
+        world.run(
+                world.env(),
+                () -> {
+                    String[] changes = {"INSERT INTO t VALUES (1)", "TRUNCATE u"};
+                    run(
+                            "CREATE TABLE t (id int)",
+                            "CREATE TABLE u (id int)",
+                            "CREATE PUBLICATION first FOR TABLE t",
+                            "CREATE PUBLICATION q FOR TABLE u",
+                            CREATE);
+                    run(changes);
+                    run("ALTER PUBLICATION first RENAME TO p", "CREATE PUBLICATION first");
+                    assertThat(run(KINDS)).as("nothing had the name").isEqualTo("BRIC");
+                    run("SELECT pg_replication_slot_advance('s', pg_current_wal_lsn())");
+                    run(changes);
+                    run(
+                            "ALTER PUBLICATION p RENAME TO spare",
+                            "ALTER PUBLICATION q RENAME TO p",
+                            "ALTER PUBLICATION spare RENAME TO q");
+                    run(changes);
+                    assertThat(run(KINDS)).isEqualTo("BRIC" + "BRTC");
+                });
+    }
+
+    @Test
+    void aRetriedStatementCreatesAndDropsASlotOnce() {
+        // The function's write makes the statement run again, in the session's transaction.
+        String retried = "INSERT INTO t SELECT noted(count(*)) FROM (%s) AS called";
+        String drop = "SELECT pg_drop_replication_slot('s')";
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "CREATE TABLE t (n bigint)",
+                            "CREATE FUNCTION noted(n bigint) RETURNS bigint LANGUAGE plpgsql AS 'BEGIN INSERT INTO t VALUES (0); RETURN n; END'");
+                    gateways.call(
+                            random,
+                            (_, sql) -> {
+                                sql.execute(retried.formatted(CREATE));
+                                assertThat(run(STATUS)).isEqualTo("reserved");
+                                assertThatThrownBy(() -> sql.execute(retried.formatted(CREATE)))
+                                        .hasMessageContaining("already exists");
+                                sql.execute(retried.formatted(drop));
+                                assertThat(run(STATUS)).isEqualTo("no row");
+                                return assertThatThrownBy(() -> sql.execute(drop))
+                                        .hasMessageContaining("does not exist");
+                            });
+                    assertThat(run("SELECT count(*) FROM t WHERE n = 1")).isEqualTo(2L);
+                });
+    }
+
+    private void requireWaitForWriterOf(String table, String statement) {
+        Promise<Boolean> hasWritten = new Promise<>();
+        Tasks.Task writer =
+                world.env()
+                        .tasks()
+                        .start(
+                                "writer",
+                                () ->
+                                        gateways.call(
+                                                random,
+                                                (_, sql) -> {
+                                                    sql.execute("BEGIN");
+                                                    sql.execute(
+                                                            "INSERT INTO " + table + " VALUES (1)");
+                                                    hasWritten.complete(true);
+                                                    sql.execute("SELECT pg_sleep(2)");
+                                                    return sql.execute("COMMIT");
+                                                }));
+        hasWritten.await();
+        run(statement);
+        assertThat(run("SELECT count(*) FROM " + table)).isEqualTo(1L);
+        writer.join();
+    }
+
+    @Test
+    void aSlotHoldsItsChangesUntilItsLimitAndIsThenLost() {
+        world.run(
+                world.env(),
+                () -> {
+                    run(
+                            "CREATE TABLE t (v text)",
+                            "CREATE PUBLICATION p FOR TABLE t",
+                            "SET max_slot_keep_time = '8s'",
+                            CREATE);
+                    sleep(10);
+                    assertThat(run(STATUS))
+                            .as("time without changes does not count")
+                            .isEqualTo("reserved");
+
+                    run("INSERT INTO t VALUES (repeat('x', 100000))", "DROP TABLE t");
+                    sleep(5);
+                    assertThat(run(KINDS)).isEqualTo("BRIC");
+                    assertThat(hasKeys("rc")).isTrue();
+
+                    sleep(8);
+                    assertThat(run(STATUS)).isEqualTo("lost");
+                    gateways.call(
+                            random,
+                            (_, sql) ->
+                                    assertThatThrownBy(() -> sql.execute(KINDS))
+                                            .hasMessageContaining("can no longer get changes"));
+                    assertThat(hasKeys("rc")).as("chunks are collected").isFalse();
+                    if (Boolean.getBoolean("quorate.full")) {
+                        sleep(540);
+                        assertThat(hasKeys("rh")).as("heads are collected").isFalse();
+                    }
+                });
+    }
+
+    @Test
+    void aStreamThatItsSlotHasOvertakenGoesOn() {
+        world.run(
+                world.env(),
+                () -> {
+                    run("CREATE TABLE t (v int)", "CREATE PUBLICATION p FOR TABLE t", CREATE);
+                    String kinds =
+                            gateways.call(
+                                    random,
+                                    (node, _) -> {
+                                        try (ReplicationSession session =
+                                                gateways.replicate(node)) {
+                                            return session.attend(() -> streamAfterAPause(session));
+                                        }
+                                    });
+                    assertThat(kinds).isEqualTo("BRIC");
+                });
+    }
+
+    private String streamAfterAPause(ReplicationSession session) {
+        String command =
+                "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')";
+        try (ChangeStream stream = session.runCommand(command).stream()) {
+            sleep(10);
+            run("INSERT INTO t VALUES (1)");
+            StringBuilder kinds = new StringBuilder();
+            while (kinds.indexOf("C") < 0) {
+                ByteSlice data = stream.next();
+                if (data == null) {
+                    world.env().tasks().sleepNanos(stream.pauseNanos());
+                } else if (data.get(0) == 'w') {
+                    kinds.append((char) data.get(25));
+                }
+            }
+            return kinds.toString();
+        }
+    }
+
+    private boolean hasKeys(String prefix) {
+        return gateways.call(
+                random,
+                (node, _) -> {
+                    Transaction reader = node.transactions().readAt(node.tso().oracle().next());
+                    try (Transaction.RowCursor rows =
+                            reader.scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 1)) {
+                        return rows.next() != null;
+                    } finally {
+                        reader.rollback();
+                    }
+                });
+    }
+
+    private void sleep(int seconds) {
+        world.env().tasks().sleepNanos(Duration.ofSeconds(seconds).toNanos());
+    }
+
+    /// Returns the first value of the last statement.
+    private Object run(String... statements) {
+        return gateways.call(
+                random,
+                (_, sql) -> {
+                    List<Object[]> rows = List.of();
+                    for (String statement : statements) {
+                        rows = sql.execute(statement);
+                    }
+                    return rows.isEmpty() ? "no row" : rows.getFirst()[0];
+                });
+    }
+}

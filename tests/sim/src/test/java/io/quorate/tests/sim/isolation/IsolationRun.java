@@ -1,0 +1,162 @@
+package io.quorate.tests.sim.isolation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.region.SplitConfig;
+import io.quorate.region.api.RegionId;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.sim.FaultPlan;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.sim.check.Anomaly;
+import io.quorate.tests.sim.Administrator;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.LeaderMover;
+import io.quorate.tests.sim.Statements;
+import io.quorate.tests.sim.Worker;
+import io.quorate.tests.sim.Workers;
+import io.quorate.txn.api.Isolation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// List appends at SERIALIZABLE and at REPEATABLE READ, and foreign key locks, under faults drawn from the seed.
+/// Meanwhile regions split and leaders move; in one run of four a node joins and is given replicas.
+final class IsolationRun {
+    private static final Duration FAULTS_LAST = Duration.ofSeconds(3);
+    private static final NodeId SPARE = new NodeId(4);
+    private static final int SPLITS_MAX = 6;
+    private static final long THINK_NANOS_MAX = 120_000_000L;
+
+    private final SimWorld world;
+    private final FaultPlan plan;
+    private final Cluster cluster;
+    private final Workers workers;
+    private final AppendClient.History serializable =
+            new AppendClient.History(Isolation.SERIALIZABLE);
+    private final AppendClient.History repeatable =
+            new AppendClient.History(Isolation.REPEATABLE_READ);
+    private int lives;
+    private int splits;
+
+    /// @param committed at SERIALIZABLE
+    /// @param hasWriteSkew at REPEATABLE READ
+    /// @param movedReplicas whether the node that joined got some
+    record Outcome(long committed, boolean hasWriteSkew, boolean movedReplicas) {}
+
+    static Outcome run(long seed) {
+        try (SimWorld world = new SimWorld(seed)) {
+            world.varyShortcuts();
+            return new IsolationRun(world).run();
+        }
+    }
+
+    private IsolationRun(SimWorld world) {
+        this.world = world;
+        FaultPlan drawn = FaultPlan.drawn(world.random("run"), FAULTS_LAST);
+        plan =
+                new FaultPlan(
+                        drawn.kinds(),
+                        FAULTS_LAST,
+                        drawn.gapMax().dividedBy(3),
+                        drawn.lastsMax().dividedBy(3));
+        workers = new Workers(world, plan);
+        Cluster.Layout layout =
+                new Cluster.Layout(
+                        PlacementConfig.STANDARD.withMillis(300, 600_000), 1, SplitConfig.STANDARD);
+        cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::startWorkers);
+    }
+
+    private Outcome run() {
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofSeconds(30)))
+                .as("the nodes open")
+                .isTrue();
+        if (world.random("join").nextInt(4) == 0) {
+            cluster.addSpare(SPARE);
+            world.run(world.env(), () -> new Administrator(world, cluster).join(SPARE));
+        }
+        workers.workThroughFaults();
+        assertThat(serializable.anomalies()).as("at SERIALIZABLE").isEmpty();
+        List<Anomaly> allowed = repeatable.anomalies();
+        assertThat(allowed)
+                .as("at REPEATABLE READ")
+                .allMatch(anomaly -> anomaly.kind() == Anomaly.Kind.G2_ITEM);
+        boolean moved =
+                cluster.running().stream()
+                        .anyMatch(node ->
+                                node.id().equals(SPARE)
+                                        && node.env()
+                                                        .metrics()
+                                                        .snapshot()
+                                                        .getOrDefault(
+                                                                "quorate_raftstore_voting_replicas_count",
+                                                                0L)
+                                                > 0);
+        return new Outcome(serializable.committed(), !allowed.isEmpty(), moved);
+    }
+
+    /// In each life of a node.
+    private void startWorkers(Cluster.Node node) {
+        if (node.id().equals(SPARE)) {
+            return;
+        }
+        List<Worker> started = new ArrayList<>();
+        for (AppendClient.History history : List.of(serializable, serializable, repeatable)) {
+            String name = "lists " + ++lives;
+            started.add(
+                    new Worker(
+                            world,
+                            node.env(),
+                            name,
+                            THINK_NANOS_MAX,
+                            new AppendClient(world, node, lives, world.random(name), history)
+                                    ::operate));
+        }
+        started.add(
+                new Worker(
+                        world,
+                        node.env(),
+                        "children " + lives,
+                        THINK_NANOS_MAX,
+                        new ForeignKeyClient(node, world.random("children " + lives))::operate));
+        SimRandom choice = world.random("reshaping " + lives);
+        LeaderMover mover = new LeaderMover(node, choice);
+        started.add(
+                new Worker(
+                        world,
+                        node.env(),
+                        "reshaping " + lives,
+                        8 * THINK_NANOS_MAX,
+                        () ->
+                                splits < SPLITS_MAX && choice.chance(0.7)
+                                        ? split(node, choice)
+                                        : mover.move()));
+        workers.started(node.id(), started);
+    }
+
+    private boolean split(Cluster.Node node, SimRandom choice) {
+        splits++;
+        ByteSlice key =
+                switch (choice.nextInt(4)) {
+                    case 0 -> ForeignKeyClient.parent(choice.nextInt(ForeignKeyClient.PARENTS));
+                    case 1 -> repeatable.key(choice.nextInt(AppendClient.LISTS));
+                    default -> serializable.key(choice.nextInt(AppendClient.LISTS));
+                };
+        try {
+            List<RegionId> ids = List.of(new RegionId(node.tso().meta().allocateIds(1)));
+            node.router()
+                    .send(
+                            key,
+                            3_000_000_000L,
+                            header -> new RegionRequest.Split(header, List.of(key), ids));
+            return true;
+        } catch (QuorateException error) {
+            Statements.checkAborted(error);
+            return false;
+        }
+    }
+}

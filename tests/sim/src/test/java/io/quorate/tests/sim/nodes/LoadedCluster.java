@@ -1,0 +1,244 @@
+package io.quorate.tests.sim.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.region.SplitConfig;
+import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.StorageEngine;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Administrator;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.Statements;
+import io.quorate.tests.sim.bank.BankKeys;
+import io.quorate.tests.sim.bank.BankOpening;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/// A cluster whose nodes have a fixed capacity, with clients that insert single rows at random as fast as they can.
+final class LoadedCluster implements AutoCloseable {
+    /// The rows fall evenly into so many key ranges.
+    private static final int RANGES = 48;
+
+    enum Limit {
+        /// A row takes processor time on its region's leader.
+        CPU,
+        /// A row takes time on every replica, on the one thread that applies entries.
+        STORAGE
+    }
+
+    final SimWorld world;
+    final Cluster cluster;
+    private final Limit limit;
+    private final long rowNanos;
+    private final List<ByteSlice> committed = new ArrayList<>();
+    private int clientsPerNode;
+    private int generation;
+    private int clients;
+
+    LoadedCluster(long seed, Limit limit, int rowsPerSecond, SplitConfig split) {
+        this(seed, limit, rowsPerSecond, split, VersionRange.SUPPORTED);
+    }
+
+    LoadedCluster(
+            long seed, Limit limit, int rowsPerSecond, SplitConfig split, VersionRange release) {
+        world = new SimWorld(seed);
+        this.limit = limit;
+        rowNanos = 1_000_000_000L / rowsPerSecond;
+        Cluster.Layout layout =
+                new Cluster.Layout(PlacementConfig.STANDARD, 1, split, this::limited);
+        cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::startClients);
+        cluster.startAs(release);
+        cluster.collectNoGarbage();
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofSeconds(30))).isTrue();
+    }
+
+    /// @param regions divides 48
+    void split(int regions) {
+        Cluster.Node first = cluster.running().getFirst();
+        for (int range = 0; range < RANGES; range += RANGES / regions) {
+            ByteSlice border = key(range, "");
+            world.run(
+                    first.env(),
+                    () ->
+                            Statements.patiently(
+                                    first.env(), () -> new BankOpening(first).split(border)));
+        }
+    }
+
+    void growTo(int nodes) {
+        Administrator administrator = new Administrator(world, cluster);
+        for (int number = cluster.running().size() + 1; number <= nodes; number++) {
+            NodeId spare = new NodeId(number);
+            cluster.addSpare(spare);
+            world.run(world.env(), () -> administrator.join(spare));
+        }
+        await("all nodes open", 30, cluster::isOpen);
+    }
+
+    /// Replaces the clients by so many on each node.
+    void load(int perNode) {
+        generation++;
+        clientsPerNode = perNode;
+        cluster.running().forEach(this::startClients);
+    }
+
+    double commitsPerSecond(int seconds) {
+        int before = committed.size();
+        world.runFor(Duration.ofSeconds(seconds));
+        return (double) (committed.size() - before) / seconds;
+    }
+
+    /// The nodes that lead a region or the oracle, as each last counted.
+    List<NodeId> leaders() {
+        return cluster.running().stream()
+                .filter(node -> statusOf(node).leaders() > 0)
+                .map(Cluster.Node::id)
+                .toList();
+    }
+
+    static NodeStatus statusOf(Cluster.Node node) {
+        return node.raft().nodes().stream()
+                .filter(each -> each.node().id().equals(node.id()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    long transfers() {
+        return cluster.everCounted("quorate_raftstore_placement_transfers_total");
+    }
+
+    /// Until no leader has moved for three minutes. A gap near the margin for noise is closed only when the measured use
+    /// happens to exceed it.
+    void awaitRest() {
+        long before = -1;
+        for (int tries = 0; tries < 3 && before != transfers(); tries++) {
+            before = transfers();
+            world.runFor(Duration.ofMinutes(3));
+        }
+        assertThat(transfers()).as("leaders come to rest: %s", this).isEqualTo(before);
+    }
+
+    void awaitOneLeader(int seconds) {
+        await("one node leads everything", seconds, () -> leaders().size() == 1);
+    }
+
+    void await(String what, int seconds, BooleanSupplier condition) {
+        for (int second = 0; second < seconds && !condition.getAsBoolean(); second++) {
+            world.runFor(Duration.ofSeconds(1));
+        }
+        assertThat(condition.getAsBoolean())
+                .as("%s within %d s, seed %d: %s", what, seconds, world.seed(), this)
+                .isTrue();
+    }
+
+    void assertNoCommitIsLost() {
+        Cluster.Node node = cluster.running().getFirst();
+        assertThat(committed).isNotEmpty();
+        List<ByteSlice> keys = List.copyOf(committed);
+        world.run(
+                node.env(),
+                () -> {
+                    Transaction reader = node.transactions().begin(Statements.SNAPSHOT);
+                    Statements.run(
+                            reader,
+                            () -> assertThat(keys).allMatch(key -> reader.get(key) != null));
+                    reader.rollback();
+                });
+    }
+
+    /// Each node's leaders, replicas and load.
+    @Override
+    public String toString() {
+        return cluster.running().stream()
+                .map(LoadedCluster::statusOf)
+                .map(each -> each.leaders() + "/" + each.replicas() + "/" + each.load())
+                .toList()
+                .toString();
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+
+    private void startClients(Cluster.Node node) {
+        int current = generation;
+        for (int client = 0; client < clientsPerNode; client++) {
+            String name = "client" + clients++;
+            SimRandom random = world.random(name);
+            Runnable inserts =
+                    () -> {
+                        for (int row = 0; generation == current; row++) {
+                            insert(node, key(random.nextInt(RANGES), name + "-" + row));
+                        }
+                    };
+            node.env().tasks().start(name, inserts);
+        }
+    }
+
+    private void insert(Cluster.Node node, ByteSlice key) {
+        Transaction transaction = node.transactions().begin(Statements.AUTOCOMMIT);
+        try {
+            if (limit == Limit.CPU) {
+                NodeId leader =
+                        node.router()
+                                .locationsOf(new KeyRange(key, key.successor()))
+                                .getFirst()
+                                .leader();
+                world.machine(leader == null ? node.id() : leader)
+                        .processor()
+                        .compute(node.env(), rowNanos);
+            }
+            Statements.run(transaction, () -> transaction.put(key, BankKeys.number(1)));
+            transaction.commit(Timestamp.MAX);
+            committed.add(key);
+        } catch (QuorateException error) {
+            transaction.rollback();
+            if (!Statements.isUnknown(error)) {
+                Statements.checkAborted(error);
+            }
+        }
+    }
+
+    private static ByteSlice key(int range, String row) {
+        return ByteSlice.utf8("row/%02d/%s".formatted(range, row));
+    }
+
+    private StorageEngine limited(Env env, StorageEngine engine) {
+        if (limit != Limit.STORAGE) {
+            return engine;
+        }
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    if (arguments != null && arguments[0] instanceof EngineBatch batch) {
+                        long rows =
+                                batch.writes().stream()
+                                        .filter(write ->
+                                                write.family() == StorageEngine.Family.WRITE)
+                                        .count();
+                        env.tasks().sleepNanos(rows * rowNanos);
+                    }
+                    return method.invoke(engine, arguments);
+                };
+        return (StorageEngine)
+                Proxy.newProxyInstance(
+                        StorageEngine.class.getClassLoader(),
+                        new Class<?>[] {StorageEngine.class},
+                        handler);
+    }
+}

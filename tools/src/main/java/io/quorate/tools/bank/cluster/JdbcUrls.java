@@ -1,0 +1,62 @@
+package io.quorate.tools.bank.cluster;
+
+import io.quorate.tools.ConnectionUrl;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// JDBC URLs of single nodes.
+public final class JdbcUrls {
+    public static final String LOOPBACK = "127.0.0.1";
+
+    private static final String DATABASE = "quorate";
+
+    /// A node that stopped answering without closing its connections is given up after these.
+    private static final String TIMEOUTS = "connectTimeout=2&socketTimeout=20&tcpKeepAlive=true";
+
+    private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private JdbcUrls() {}
+
+    public static String ofLoopbackPort(int port) {
+        return "jdbc:postgresql://%s:%d/%s?user=quorate&%s"
+                .formatted(LOOPBACK, port, DATABASE, TIMEOUTS);
+    }
+
+    /// Takes a URL of several hosts apart.
+    static List<String> ofEachHost(String url) {
+        return ConnectionUrl.parse(url).ofEachHost().stream()
+                .map(one ->
+                        ConnectionUrl.completed(
+                                one.toJdbc(DATABASE) + "&" + TIMEOUTS, System.getenv()))
+                .toList();
+    }
+
+    /// Waits until the node behind the URL answers the query with at least one row.
+    public static void awaitRow(String url, String query, long withinSeconds) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(withinSeconds);
+        String last = "it answers without the row";
+        while (System.nanoTime() < deadline) {
+            try (Connection connection = DriverManager.getConnection(url);
+                    var statement = connection.createStatement();
+                    var rows = statement.executeQuery(query)) {
+                if (rows.next()) {
+                    return;
+                }
+            } catch (SQLException notYet) {
+                last = notYet.getMessage();
+                if (String.valueOf(notYet.getSQLState()).matches("28...|08004")) {
+                    throw new IllegalStateException(
+                            "cannot log in at " + ConnectionUrl.shown(url) + ": " + last, notYet);
+                }
+            }
+            LockSupport.parkNanos(PROBE_NANOS);
+        }
+        throw new IllegalStateException(
+                "no answer to \"%s\" from %s within %d s: %s"
+                        .formatted(query, ConnectionUrl.shown(url), withinSeconds, last));
+    }
+}
