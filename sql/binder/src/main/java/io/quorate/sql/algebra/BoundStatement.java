@@ -1,7 +1,7 @@
 package io.quorate.sql.algebra;
 
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.function.UnaryOperator;

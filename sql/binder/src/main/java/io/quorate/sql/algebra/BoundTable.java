@@ -2,8 +2,8 @@ package io.quorate.sql.algebra;
 
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
-import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

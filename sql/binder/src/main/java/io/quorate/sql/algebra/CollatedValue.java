@@ -1,6 +1,6 @@
 package io.quorate.sql.algebra;
 
-import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.partition.PartitionMap;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.Derivation;

@@ -1,10 +1,10 @@
 package io.quorate.sql.algebra;
 
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;

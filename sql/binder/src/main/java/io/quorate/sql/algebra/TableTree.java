@@ -2,8 +2,8 @@ package io.quorate.sql.algebra;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.partition.PartitionMap;
 import io.quorate.sql.row.Keys;
 import java.util.ArrayDeque;

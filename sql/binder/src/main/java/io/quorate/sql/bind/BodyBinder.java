@@ -11,7 +11,7 @@ import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Standard;
 import io.quorate.sql.catalog.RoutineDescriptor.Use;
-import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.parse.Parser;

@@ -3,7 +3,7 @@ package io.quorate.sql.nested;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Session.Notice;
-import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;

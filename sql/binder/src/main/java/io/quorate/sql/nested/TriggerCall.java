@@ -1,7 +1,7 @@
 package io.quorate.sql.nested;
 
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

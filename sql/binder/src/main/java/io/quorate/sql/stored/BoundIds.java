@@ -4,7 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;

@@ -1,17 +1,17 @@
 package io.quorate.sql.stored;
 
 import io.quorate.sql.catalog.AvailableExtension;
-import io.quorate.sql.catalog.CheckDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.PolicyDescriptor;
+import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;

@@ -2,8 +2,8 @@ package io.quorate.sql.stored;
 
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;

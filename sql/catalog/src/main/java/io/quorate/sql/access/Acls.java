@@ -1,16 +1,16 @@
 package io.quorate.sql.access;
 
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RelationColumn;
-import io.quorate.sql.catalog.RightsDescriptor;
-import io.quorate.sql.catalog.RightsDescriptor.Grant;
-import io.quorate.sql.catalog.RightsDescriptor.Kind;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
+import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

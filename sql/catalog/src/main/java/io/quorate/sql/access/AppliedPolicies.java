@@ -1,11 +1,11 @@
 package io.quorate.sql.access;
 
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.PolicyDescriptor;
-import io.quorate.sql.catalog.RightsDescriptor;
-import io.quorate.sql.catalog.RowSecurity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.PolicyDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.catalog.part.RowSecurity;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

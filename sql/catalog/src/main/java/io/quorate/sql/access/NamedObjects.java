@@ -1,13 +1,13 @@
 package io.quorate.sql.access;
 
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RightsDescriptor.Kind;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
@@ -85,7 +85,7 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
             case COLLATION ->
                     Stream.ofNullable(
                                     Collations.find(usable(name), name.last(), schema, searchPath))
-                            .map(Securable::of)
+                            .map(each -> Securable.of(each, schema))
                             .toList();
             case DOMAIN_CONSTRAINT -> parent(name).map(this::types).orElse(List.of());
             case SCHEMA ->

@@ -1,16 +1,16 @@
 package io.quorate.sql.access;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RightsDescriptor.Kind;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.part.PolicyDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,26 +1,28 @@
 package io.quorate.sql.access;
 
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.CollationDescriptor;
+import io.quorate.sql.catalog.CatalogKind;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
-import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// An object that has an owner and privileges.
 ///
@@ -50,12 +52,6 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                 routine.name());
     }
 
-    /// A collation has an owner but no privileges. Otherwise the rules of types apply.
-    public static Securable of(CollationDescriptor collation) {
-        return new Securable(
-                Kind.TYPE, collation.oid(), "collation", collation.schema(), collation.name());
-    }
-
     public static Securable of(NamespaceDescriptor namespace) {
         return new Securable(Kind.SCHEMA, namespace.oid(), "schema", "", namespace.name());
     }
@@ -64,42 +60,55 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         return new Securable(Kind.DATABASE, database.oid(), "database", "", database.name());
     }
 
-    /// It has no privileges. Otherwise it follows the rules of a type.
-    public static Securable of(TextSearchDescriptor configuration, Schema schema) {
-        return new Securable(
-                Kind.TYPE,
-                configuration.oid(),
-                TextSearchDescriptor.NOUN,
-                configuration.schemaIn(schema),
-                configuration.name());
+    /// An object of any kind but a role. A kind without privileges has the ownership rules of a type if it is in a schema, and
+    /// otherwise those of a schema.
+    public static Securable of(CatalogObject object, Schema schema) {
+        String namespace = object.schemaIn(schema);
+        Kind kind =
+                Objects.requireNonNullElse(
+                        privilegesOf(object), namespace.isEmpty() ? Kind.SCHEMA : Kind.TYPE);
+        return new Securable(kind, object.oid(), object.noun(), namespace, object.name());
     }
 
-    /// It has no privileges. Otherwise it follows the rules of a schema.
-    public static Securable of(Publication publication) {
-        return new Securable(
-                Kind.SCHEMA, publication.oid(), Publication.NOUN, "", publication.name());
+    /// The privileges that can be granted on an object; null if it has only an owner.
+    public static @Nullable Kind privilegesOf(CatalogObject object) {
+        return switch (object.catalogKind()) {
+            case TABLE, VIEW -> Kind.TABLE;
+            case SEQUENCE -> Kind.SEQUENCE;
+            case TYPE -> Kind.TYPE;
+            case ROUTINE -> Kind.FUNCTION;
+            case SCHEMA -> Kind.SCHEMA;
+            case DATABASE -> Kind.DATABASE;
+            default -> null;
+        };
     }
 
-    /// [#all], and the objects that have only an owner.
+    /// [#all], and the embedded objects that have an owner.
     public static List<Securable> owned(Schema schema) {
-        List<Securable> owned = all(schema);
-        schema.database().searchConfigurations().forEach(each -> owned.add(of(each, schema)));
-        schema.replication().publications().forEach(each -> owned.add(of(each)));
-        return owned;
+        return all(schema, kind -> kind != CatalogKind.EXTENSION);
     }
 
-    /// All that a database holds, and all databases.
+    /// All databases, and the objects of this one that can have stored rights.
     public static List<Securable> all(Schema schema) {
+        return all(schema, kind -> kind.storage() != CatalogKind.Storage.EMBEDDED);
+    }
+
+    private static List<Securable> all(Schema schema, Predicate<CatalogKind> isWanted) {
+        return withPartitions(
+                Stream.concat(schema.catalog().databases().stream(), schema.all().stream())
+                        .filter(each -> isWanted.test(each.catalogKind())),
+                schema);
+    }
+
+    /// The objects that are not temporary, each table followed by its partitions in shared storage.
+    public static List<Securable> withPartitions(Stream<CatalogObject> objects, Schema schema) {
         List<Securable> all = new ArrayList<>();
-        schema.catalog().databases().forEach(each -> all.add(of(each)));
-        schema.namespaces().forEach(each -> all.add(of(each)));
-        schema.types().forEach(each -> all.add(of(each)));
-        schema.tables().forEach(each -> all.add(of(each)));
-        schema.parts().forEach(each -> all.add(of(each)));
-        schema.sequences().forEach(each -> all.add(of(each)));
-        schema.views().forEach(each -> all.add(of(each)));
-        schema.routines().forEach(each -> all.add(of(each)));
-        schema.collations().forEach(each -> all.add(of(each)));
+        objects.forEach(object -> {
+            all.add(of(object, schema));
+            if (object instanceof TableDescriptor table) {
+                schema.partsOf(table).forEach(each -> all.add(of(each)));
+            }
+        });
         all.removeIf(Securable::isTemporary);
         return all;
     }
@@ -115,21 +124,18 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
                 bare.add(table == null ? change.key() : table.oid());
             }
         }
-        List<Securable> all = new ArrayList<>();
-        changed(earlier.catalog().databasesByOid(), schema.catalog().databasesByOid(), bare)
-                .forEach(each -> all.add(of(each)));
-        changed(before.namespaces(), after.namespaces(), bare).forEach(each -> all.add(of(each)));
-        changed(before.types(), after.types(), bare).forEach(each -> all.add(of(each)));
-        for (TableDescriptor table : changed(before.tables(), after.tables(), bare)) {
-            all.add(of(table));
-            schema.partsOf(table).forEach(each -> all.add(of(each)));
+        List<CatalogObject> all =
+                new ArrayList<>(
+                        changed(
+                                earlier.catalog().databasesByOid(),
+                                schema.catalog().databasesByOid(),
+                                bare));
+        for (CatalogKind kind : CatalogKind.ALL) {
+            if (kind.storage() == CatalogKind.Storage.ROW) {
+                all.addAll(changed(before.of(kind), after.of(kind), bare));
+            }
         }
-        changed(before.sequences(), after.sequences(), bare).forEach(each -> all.add(of(each)));
-        changed(before.views(), after.views(), bare).forEach(each -> all.add(of(each)));
-        changed(before.routines(), after.routines(), bare).forEach(each -> all.add(of(each)));
-        changed(before.collations(), after.collations(), bare).forEach(each -> all.add(of(each)));
-        all.removeIf(Securable::isTemporary);
-        return all;
+        return withPartitions(all.stream(), schema);
     }
 
     private static <V> List<V> changed(

@@ -2,6 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,8 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.part.CommentTarget;
+
 /// An object with an oid, a name and an owner. Columns, indexes, constraints, triggers and policies are parts of one.
 ///
 /// [CatalogKind] lists the implementations. See "A kind of object" in `docs/internals/extending.md`.
@@ -14,6 +17,9 @@ public sealed interface CatalogObject
     long oid();
 
     String name();
+
+    /// Returns a copy in which every id, its own and those that it refers to, has passed through `ids`.
+    CatalogObject renumbered(IdMap ids);
 
     default CatalogKind catalogKind() {
         return CatalogKind.of(this);

@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 
@@ -25,5 +26,10 @@ public record CollationDescriptor(
     @Override
     public CollationDescriptor withName(String newSchema, String newName) {
         return new CollationDescriptor(oid, newSchema, newName, isIcu, locale);
+    }
+
+    @Override
+    public CollationDescriptor renumbered(IdMap ids) {
+        return new CollationDescriptor(ids.id(oid), schema, name, isIcu, locale);
     }
 }

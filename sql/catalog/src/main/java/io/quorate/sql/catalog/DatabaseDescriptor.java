@@ -1,5 +1,7 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.copy.RecordCopy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -47,7 +49,12 @@ public record DatabaseDescriptor(
                     initial(6, "postgres", true, false));
 
     /// @param namespace the oid of the schema that holds its functions
-    public record Extension(long oid, String name, long namespace) implements CatalogObject {}
+    public record Extension(long oid, String name, long namespace) implements CatalogObject {
+        @Override
+        public Extension renumbered(IdMap ids) {
+            return new Extension(ids.id(oid), name, ids.id(namespace));
+        }
+    }
 
     public DatabaseDescriptor {
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
@@ -158,10 +165,6 @@ public record DatabaseDescriptor(
         return RecordCopy.of(this).set(DatabaseDescriptor::settings).to(newSettings).build();
     }
 
-    public DatabaseDescriptor withExtensions(List<Extension> newExtensions) {
-        return RecordCopy.of(this).set(DatabaseDescriptor::extensions).to(newExtensions).build();
-    }
-
     public DatabaseDescriptor withoutInitialPublic() {
         return RecordCopy.of(this).set(DatabaseDescriptor::hasInitialPublic).to(false).build();
     }
@@ -179,5 +182,13 @@ public record DatabaseDescriptor(
                 hasInitialPublic,
                 searchConfigurations,
                 replication.with(Replication.Capture.OFF));
+    }
+
+    /// Renumbers the contents. The database gets its own oid from [#copyAs].
+    @Override
+    public DatabaseDescriptor renumbered(IdMap ids) {
+        return withEmbedded(
+                embedded().stream().map(each -> each.renumbered(ids)).toList(),
+                replication.identities().stream().map(each -> each.renumbered(ids)).toList());
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.part.MaterializedQuery;
+import io.quorate.sql.catalog.part.StoredQuery;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

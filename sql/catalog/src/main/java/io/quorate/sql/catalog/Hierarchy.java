@@ -2,6 +2,11 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.Partitioning;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

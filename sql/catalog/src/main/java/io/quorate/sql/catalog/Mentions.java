@@ -2,6 +2,9 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.HashSet;

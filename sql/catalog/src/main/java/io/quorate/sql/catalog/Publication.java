@@ -1,5 +1,7 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.copy.RecordCopy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,6 +47,14 @@ public record Publication(
             List<Integer> filterColumnIds) {
         public Member withFilter(String sql) {
             return new Member(oid, relationOid, columnIds, sql, filterColumnIds);
+        }
+
+        public Member renumbered(IdMap ids) {
+            return RecordCopy.of(this)
+                    .map(Member::oid, ids::id)
+                    .map(Member::relationOid, ids::id)
+                    .map(Member::expressionSql, ids::expression)
+                    .build();
         }
     }
 
@@ -157,5 +167,16 @@ public record Publication(
     public Publication withMembers(List<Member> newTables, List<SchemaMember> newSchemas) {
         return new Publication(
                 oid, name, owner, isForAllTables, actions, isViaRoot, newTables, newSchemas);
+    }
+
+    @Override
+    public Publication renumbered(IdMap ids) {
+        return RecordCopy.of(this)
+                .map(Publication::oid, ids::id)
+                .mapEach(Publication::tables, each -> each.renumbered(ids))
+                .mapEach(
+                        Publication::schemas,
+                        each -> new SchemaMember(ids.id(each.oid), ids.id(each.namespace)))
+                .build();
     }
 }

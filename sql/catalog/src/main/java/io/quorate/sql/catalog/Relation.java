@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.part.RelationColumn;
 import java.util.List;
 
 /// What can stand in FROM under a name of its own.

@@ -2,6 +2,9 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -55,6 +58,10 @@ public record Replication(
             return kind == FULL
                     ? table.visibleColumns().stream().map(ColumnDescriptor::id).toList()
                     : key == null ? List.of() : key.columnIds();
+        }
+
+        public Identity renumbered(IdMap ids) {
+            return new Identity(ids.id(relationOid), kind, ids.id(index));
         }
     }
 

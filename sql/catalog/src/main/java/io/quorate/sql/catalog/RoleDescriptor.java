@@ -1,6 +1,8 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.sql.api.ScramVerifier;
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.part.RightsDescriptor;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -174,5 +176,11 @@ public record RoleDescriptor(
                 password,
                 defaultRights,
                 changed);
+    }
+
+    /// Returns the role itself: the copy of a database shares the roles of its original.
+    @Override
+    public RoleDescriptor renumbered(IdMap ids) {
+        return this;
     }
 }

@@ -1,5 +1,8 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.function.Volatility;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,12 +67,26 @@ public record RoutineDescriptor(
 
     /// @param name empty if it has none
     /// @param defaultSql bound SQL
-    public record Parameter(String name, Mode mode, long typeOid, @Nullable String defaultSql) {}
+    public record Parameter(String name, Mode mode, long typeOid, @Nullable String defaultSql) {
+        public Parameter renumbered(IdMap ids) {
+            return RecordCopy.of(this)
+                    .map(Parameter::typeOid, ids::id)
+                    .map(Parameter::defaultSql, ids::expression)
+                    .build();
+        }
+    }
 
-    public sealed interface Body {}
+    public sealed interface Body {
+        Body renumbered(IdMap ids);
+    }
 
     /// A body in a string, whose names are resolved when it runs.
-    public record Source(String language, String text) implements Body {}
+    public record Source(String language, String text) implements Body {
+        @Override
+        public Source renumbered(IdMap ids) {
+            return this;
+        }
+    }
 
     /// A `RETURN` or `BEGIN ATOMIC` body.
     ///
@@ -86,6 +103,14 @@ public record RoutineDescriptor(
 
         public List<String> texts() {
             return statements.stream().map(StoredQuery::sql).toList();
+        }
+
+        @Override
+        public Standard renumbered(IdMap ids) {
+            return RecordCopy.of(this)
+                    .mapEach(Standard::statements, each -> each.renumbered(ids))
+                    .mapEach(Standard::uses, each -> new Use(ids.id(each.object), each.column))
+                    .build();
         }
     }
 
@@ -106,7 +131,17 @@ public record RoutineDescriptor(
             long combineFunction,
             @Nullable String initial,
             boolean hasFinalExtra)
-            implements Body {}
+            implements Body {
+        @Override
+        public Aggregation renumbered(IdMap ids) {
+            return RecordCopy.of(this)
+                    .map(Aggregation::transitionFunction, ids::id)
+                    .map(Aggregation::typeOid, ids::id)
+                    .map(Aggregation::finalFunction, ids::id)
+                    .map(Aggregation::combineFunction, ids::id)
+                    .build();
+        }
+    }
 
     /// What ALTER FUNCTION can change.
     ///
@@ -201,5 +236,15 @@ public record RoutineDescriptor(
     public RoutineDescriptor withAttributes(Attributes newAttributes) {
         return new RoutineDescriptor(
                 oid, schema, name, kind, parameters, typeOid, returnsSet, body, newAttributes);
+    }
+
+    @Override
+    public RoutineDescriptor renumbered(IdMap ids) {
+        return RecordCopy.of(this)
+                .map(RoutineDescriptor::oid, ids::id)
+                .mapEach(RoutineDescriptor::parameters, each -> each.renumbered(ids))
+                .map(RoutineDescriptor::typeOid, ids::id)
+                .map(RoutineDescriptor::body, old -> old.renumbered(ids))
+                .build();
     }
 }

@@ -5,6 +5,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SchemaIndex.Entry;
 import io.quorate.sql.catalog.SchemaIndex.Kind;
 import io.quorate.sql.catalog.SchemaReads.Scope;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.ArrayList;
@@ -31,7 +34,7 @@ public final class Schema {
     public static final String TEMPORARY = "pg_temp";
 
     public static final String PUBLIC = "public";
-    public static final long PUBLIC_OID = 2200;
+    public static final long PUBLIC_OID = CommentTarget.PUBLIC_SCHEMA;
 
     private static final NamespaceDescriptor INITIAL_PUBLIC =
             new NamespaceDescriptor(PUBLIC_OID, PUBLIC);

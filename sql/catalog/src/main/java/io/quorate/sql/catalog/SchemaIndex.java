@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

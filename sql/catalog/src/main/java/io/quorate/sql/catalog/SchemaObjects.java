@@ -1,12 +1,16 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.RightsDescriptor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -148,6 +152,23 @@ public record SchemaObjects(
                 comments.and(others.comments),
                 rights.and(others.rights),
                 index.and(others.index));
+    }
+
+    /// Copies all objects, comments and rights under other ids.
+    public SchemaObjects renumbered(IdMap ids) {
+        SchemaObjects copies = NONE;
+        for (CatalogObject object : all()) {
+            copies = copies.with(object.renumbered(ids));
+        }
+        for (RightsDescriptor old : rights.values()) {
+            copies =
+                    copies.with(
+                            new RightsDescriptor(ids.id(old.object()), old.owner(), old.grants()));
+        }
+        for (Map.Entry<CommentTarget, String> old : comments.entrySet()) {
+            copies = copies.withComment(old.getKey().renumbered(ids), old.getValue());
+        }
+        return copies;
     }
 
     /// The objects that were added, replaced or removed since an earlier state, ordered by kind and oid.

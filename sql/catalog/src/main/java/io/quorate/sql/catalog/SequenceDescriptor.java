@@ -1,5 +1,9 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.type.SqlType;
 import java.util.Collections;
 import java.util.List;
@@ -143,6 +147,17 @@ public record SequenceDescriptor(
         return RecordCopy.of(withOwner(table, column).withRestart(null))
                 .set(SequenceDescriptor::oid)
                 .to(newOid)
+                .build();
+    }
+
+    @Override
+    public SequenceDescriptor renumbered(IdMap ids) {
+        return RecordCopy.of(this)
+                .map(SequenceDescriptor::oid, ids::id)
+                .map(SequenceDescriptor::ownerTable, ids::id)
+                .map(
+                        SequenceDescriptor::restart,
+                        old -> new Restart(ids.id(old.counter), old.first))
                 .build();
     }
 }

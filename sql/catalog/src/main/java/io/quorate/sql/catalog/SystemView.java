@@ -1,6 +1,8 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;

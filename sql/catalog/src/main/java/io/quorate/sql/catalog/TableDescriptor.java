@@ -2,6 +2,18 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.MaterializedQuery;
+import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.RowSecurity;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.type.SqlType;
@@ -391,5 +403,22 @@ public record TableDescriptor(
         return checks().stream().anyMatch(check -> check.name().equals(name))
                 || foreignKeys().stream().anyMatch(key -> key.name().equals(name))
                 || indexes().stream().anyMatch(index -> name.equals(index.constraint()));
+    }
+
+    @Override
+    public TableDescriptor renumbered(IdMap ids) {
+        return RecordCopy.of(this)
+                .map(TableDescriptor::oid, ids::id)
+                .mapEach(TableDescriptor::columns, each -> each.renumbered(ids))
+                .map(TableDescriptor::primary, old -> old.renumbered(ids))
+                .mapEach(TableDescriptor::secondary, each -> each.renumbered(ids))
+                .mapEach(TableDescriptor::checks, each -> each.renumbered(ids))
+                .mapEach(TableDescriptor::foreignKeys, each -> each.renumbered(ids))
+                .mapEach(TableDescriptor::triggers, each -> each.renumbered(ids))
+                .map(TableDescriptor::query, old -> old.renumbered(ids))
+                .map(TableDescriptor::partitioning, old -> old.renumbered(ids))
+                .map(TableDescriptor::inheritance, old -> old.renumbered(ids))
+                .map(TableDescriptor::rowSecurity, old -> old.renumbered(ids))
+                .build();
     }
 }

@@ -1,6 +1,16 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.MaterializedQuery;
+import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.RowSecurity;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -129,10 +139,7 @@ public final class TableDraft {
     public TableDescriptor build() {
         TableDescriptor built = table.build();
         if (!built.inheritance().equals(Inheritance.NONE)) {
-            built =
-                    table.set(TableDescriptor::inheritance)
-                            .to(built.inheritance().trimmedTo(built))
-                            .build();
+            built = table.set(TableDescriptor::inheritance).to(trimmedInheritance(built)).build();
         }
         Check.that(built.primary() != UNSET, "a table has a primary index");
         int next = built.nextColumnId();
@@ -142,5 +149,12 @@ public final class TableDraft {
         return next == built.nextColumnId()
                 ? built
                 : RecordCopy.of(built).set(TableDescriptor::nextColumnId).to(next).build();
+    }
+
+    private static Inheritance trimmedInheritance(TableDescriptor table) {
+        return table.inheritance()
+                .trimmedTo(
+                        id -> table.positionOf(id) >= 0,
+                        part -> table.index(part) != null || table.hasConstraint(part));
     }
 }

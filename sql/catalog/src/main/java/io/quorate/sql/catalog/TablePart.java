@@ -1,6 +1,8 @@
 package io.quorate.sql.catalog;
 
-import io.quorate.sql.catalog.Partitioning.Partition;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.Partitioning.Partition;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.copy.IdMap;
 import java.util.List;
 
 /// A user's text search configuration. Like an extension, it is part of its database's descriptor.
@@ -46,5 +47,10 @@ public record TextSearchDescriptor(
 
     public TextSearchDescriptor withMappings(List<Mapping> newMappings) {
         return new TextSearchDescriptor(oid, name, namespace, owner, newMappings);
+    }
+
+    @Override
+    public TextSearchDescriptor renumbered(IdMap ids) {
+        return new TextSearchDescriptor(ids.id(oid), name, ids.id(namespace), owner, mappings);
     }
 }

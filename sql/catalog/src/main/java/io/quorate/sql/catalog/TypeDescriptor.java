@@ -2,6 +2,9 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
@@ -17,6 +20,9 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
 
     @Override
     TypeDescriptor withName(String newSchema, String newName);
+
+    @Override
+    TypeDescriptor renumbered(IdMap ids);
 
     /// What expressions of the type are: for a domain its base type.
     SqlType type();
@@ -59,6 +65,17 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
 
         public EnumType withLabels(List<Label> newLabels) {
             return RecordCopy.of(this).set(EnumType::labels).to(newLabels).build();
+        }
+
+        @Override
+        public EnumType renumbered(IdMap ids) {
+            return RecordCopy.of(this)
+                    .map(EnumType::oid, ids::id)
+                    .map(EnumType::arrayOid, ids::id)
+                    .mapEach(
+                            EnumType::labels,
+                            each -> new Label(ids.id(each.oid), each.order, each.text))
+                    .build();
         }
     }
 
@@ -132,6 +149,19 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
         public SqlType type() {
             return SqlType.compositeOf((int) oid, name, (int) arrayOid, fields);
         }
+
+        @Override
+        public CompositeType renumbered(IdMap ids) {
+            return RecordCopy.of(this)
+                    .map(CompositeType::oid, ids::id)
+                    .map(CompositeType::arrayOid, ids::id)
+                    .mapEach(CompositeType::fields, ids::field)
+                    .map(CompositeType::relationOid, ids::id)
+                    .mapEach(
+                            CompositeType::domains,
+                            each -> new FieldDomain(each.number, ids.id(each.domain)))
+                    .build();
+        }
     }
 
     record FieldDomain(int number, long domain) {}
@@ -198,6 +228,19 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
         public DomainType withChecks(List<CheckDescriptor> newChecks) {
             return RecordCopy.of(this).set(DomainType::checks).to(newChecks).build();
         }
+
+        @Override
+        public DomainType renumbered(IdMap ids) {
+            return RecordCopy.of(this)
+                    .map(DomainType::oid, ids::id)
+                    .map(DomainType::arrayOid, ids::id)
+                    .map(DomainType::type, ids::type)
+                    .map(DomainType::defaultSql, ids::expression)
+                    .mapEach(DomainType::checks, each -> each.renumbered(ids))
+                    .map(DomainType::domain, ids::id)
+                    .map(DomainType::collation, ids::collation)
+                    .build();
+        }
     }
 
     /// The type that an installed extension provides. It is not stored: [Schema] derives it from the extension.
@@ -228,6 +271,11 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "type %s belongs to extension %s and cannot be changed"
                             .formatted(name(), extension.name()));
+        }
+
+        @Override
+        public ExtensionType renumbered(IdMap ids) {
+            return new ExtensionType(type, schema, extension.renumbered(ids));
         }
     }
 }

@@ -1,5 +1,12 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.copy.IdMap;
+import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
@@ -82,6 +89,13 @@ public record ViewDescriptor(
         public boolean notNull() {
             return false;
         }
+
+        public ViewColumn renumbered(IdMap ids) {
+            return RecordCopy.of(this)
+                    .map(ViewColumn::type, ids::type)
+                    .map(ViewColumn::collation, ids::collation)
+                    .build();
+        }
     }
 
     /// Open to changes of those columns that say so.
@@ -143,6 +157,16 @@ public record ViewDescriptor(
                 .columns(all)
                 .primary(new IndexDescriptor(oid, 1, name, true, true, List.of(), null))
                 .triggers(triggers)
+                .build();
+    }
+
+    @Override
+    public ViewDescriptor renumbered(IdMap ids) {
+        return RecordCopy.of(this)
+                .map(ViewDescriptor::oid, ids::id)
+                .mapEach(ViewDescriptor::columns, each -> each.renumbered(ids))
+                .map(ViewDescriptor::query, old -> old.renumbered(ids))
+                .mapEach(ViewDescriptor::triggers, each -> each.renumbered(ids))
                 .build();
     }
 }

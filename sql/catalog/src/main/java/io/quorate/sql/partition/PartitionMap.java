@@ -1,11 +1,11 @@
 package io.quorate.sql.partition;
 
 import io.quorate.common.env.Cancellation;
-import io.quorate.sql.catalog.ColumnOrder;
-import io.quorate.sql.catalog.Partitioning;
-import io.quorate.sql.catalog.Partitioning.Bound;
-import io.quorate.sql.catalog.Partitioning.Limit;
-import io.quorate.sql.catalog.Partitioning.Strategy;
+import io.quorate.sql.catalog.part.ColumnOrder;
+import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.Partitioning.Bound;
+import io.quorate.sql.catalog.part.Partitioning.Limit;
+import io.quorate.sql.catalog.part.Partitioning.Strategy;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.CollationKeys;

@@ -1,7 +1,7 @@
 package io.quorate.sql.row;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import java.util.ArrayList;

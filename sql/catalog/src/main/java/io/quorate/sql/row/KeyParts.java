@@ -4,7 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.KeyRange;
-import io.quorate.sql.catalog.ColumnOrder;
+import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.CollationKeys;
 import io.quorate.sql.type.collation.IcuLocale;

@@ -4,10 +4,10 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.ColumnOrder;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ColumnOrder;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.KeyEncoding;
@@ -50,7 +50,8 @@ public final class KeyText {
         if (!index.primary()) {
             text.append('@').append(index.name());
         }
-        List<ColumnDescriptor> columns = index.method().sortColumns(owner.table(), index);
+        List<ColumnDescriptor> columns =
+                index.method().sortColumns(owner.table().columnsOf(index), index);
         ByteSlice rest = Keys.withoutPrefix(key);
         for (int i = 0; i < columns.size() && !rest.isEmpty(); i++) {
             ByteReader in = new ByteReader(rest);

@@ -4,8 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.KeyRange;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of an inverted index: its prefix, the column's position in the index (one byte), the term, and the

@@ -6,7 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;

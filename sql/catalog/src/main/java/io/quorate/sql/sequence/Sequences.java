@@ -9,7 +9,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NodeTransactions;

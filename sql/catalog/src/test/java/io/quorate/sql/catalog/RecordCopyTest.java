@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.sql.catalog.copy.RecordCopy;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

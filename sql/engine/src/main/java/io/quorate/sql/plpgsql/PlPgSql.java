@@ -1,7 +1,7 @@
 package io.quorate.sql.plpgsql;
 
 import io.quorate.sql.catalog.RoutineDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.nested.TriggerCall;

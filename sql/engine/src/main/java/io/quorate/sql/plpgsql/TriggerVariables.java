@@ -4,7 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.nested.BodyType;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.plpgsql.syntax.Program;

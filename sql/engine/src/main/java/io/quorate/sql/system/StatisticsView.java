@@ -2,11 +2,11 @@ package io.quorate.sql.system;
 
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.system.pgcatalog.CatalogNames;

@@ -2,12 +2,12 @@ package io.quorate.sql.query;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.bind.resolve.TypeBinder;
-import io.quorate.sql.catalog.CheckDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor.Identity;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableDraft;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;

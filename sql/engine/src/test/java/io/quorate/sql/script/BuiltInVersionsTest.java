@@ -9,7 +9,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.ExprVersions;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.AvailableExtension;
-import io.quorate.sql.catalog.BuiltInTrigger;
+import io.quorate.sql.catalog.builtin.BuiltInTrigger;
 import io.quorate.sql.function.collation.UnicodePatterns;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.function.resolve.Operators;

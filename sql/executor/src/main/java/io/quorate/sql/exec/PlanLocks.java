@@ -2,8 +2,8 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.RequiredPrivileges;
-import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PhysicalPlan;

@@ -1,6 +1,6 @@
 package io.quorate.sql.exec;
 
-import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;

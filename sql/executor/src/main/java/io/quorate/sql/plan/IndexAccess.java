@@ -1,7 +1,7 @@
 package io.quorate.sql.plan;
 
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.KeyComparison;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;

@@ -2,9 +2,9 @@ package io.quorate.sql.plan;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.sql.catalog.ForeignKeyDescriptor;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.Coercion;
 import java.util.ArrayDeque;

@@ -2,7 +2,7 @@ package io.quorate.sql.plan;
 
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.inverted.TermExtractor;

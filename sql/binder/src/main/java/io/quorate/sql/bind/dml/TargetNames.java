@@ -6,7 +6,7 @@ import io.quorate.sql.bind.query.RangeTable;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Scope;
-import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;

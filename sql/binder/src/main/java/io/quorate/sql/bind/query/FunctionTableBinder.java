@@ -21,7 +21,7 @@ import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;

@@ -2,10 +2,10 @@ package io.quorate.sql.bind.scope;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Statement;

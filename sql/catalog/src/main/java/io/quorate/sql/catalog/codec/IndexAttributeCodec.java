@@ -3,8 +3,8 @@ package io.quorate.sql.catalog.codec;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
-import io.quorate.sql.catalog.IndexAttribute;
-import io.quorate.sql.catalog.IndexAttribute.ColumnClass;
+import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.IndexAttribute.ColumnClass;
 import java.util.List;
 
 /// An index attribute as a tag and its fields. An unknown tag is an error: no attribute is safe to ignore.

@@ -15,7 +15,7 @@ import io.quorate.sql.catalog.RoutineDescriptor.Setting;
 import io.quorate.sql.catalog.RoutineDescriptor.Source;
 import io.quorate.sql.catalog.RoutineDescriptor.Standard;
 import io.quorate.sql.catalog.RoutineDescriptor.Use;
-import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.function.Volatility;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,9 +3,9 @@ package io.quorate.sql.catalog.codec;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
-import io.quorate.sql.catalog.PolicyDescriptor;
-import io.quorate.sql.catalog.RowSecurity;
-import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.part.PolicyDescriptor;
+import io.quorate.sql.catalog.part.RowSecurity;
+import io.quorate.sql.catalog.part.StoredQuery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.quorate.sql.catalog.codec;
 
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
-import io.quorate.sql.catalog.StoredQuery;
-import io.quorate.sql.catalog.StoredQuery.Source;
-import io.quorate.sql.catalog.StoredQuery.SourceColumn;
+import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.part.StoredQuery.Source;
+import io.quorate.sql.catalog.part.StoredQuery.SourceColumn;
 import java.util.List;
 
 /// A [StoredQuery] as part of its descriptor's bytes.

@@ -4,13 +4,13 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
-import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.FieldDomain;
 import io.quorate.sql.catalog.TypeDescriptor.Label;
+import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 

@@ -5,9 +5,9 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogKind;
-import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.codec.ObjectFormat;
+import io.quorate.sql.catalog.part.CommentTarget;
 import java.util.stream.Stream;
 
 /// The kinds of rows that the catalog has many of, by how their keys begin.

@@ -2,7 +2,7 @@ package io.quorate.sql.textsearch.catalog;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.part.CommentTarget;
 import java.util.List;
 import java.util.Locale;
 

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
-import io.quorate.sql.catalog.Partitioning;
-import io.quorate.sql.catalog.Partitioning.Bound;
-import io.quorate.sql.catalog.Partitioning.Limit;
-import io.quorate.sql.catalog.Partitioning.Partition;
-import io.quorate.sql.catalog.Partitioning.Strategy;
+import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.Partitioning.Bound;
+import io.quorate.sql.catalog.part.Partitioning.Limit;
+import io.quorate.sql.catalog.part.Partitioning.Partition;
+import io.quorate.sql.catalog.part.Partitioning.Strategy;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

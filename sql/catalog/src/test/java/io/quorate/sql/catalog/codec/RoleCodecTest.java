@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.api.ScramVerifier;
-import io.quorate.sql.catalog.RightsDescriptor;
-import io.quorate.sql.catalog.RightsDescriptor.Grant;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
+import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

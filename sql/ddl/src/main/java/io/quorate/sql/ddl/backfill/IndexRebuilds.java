@@ -2,9 +2,9 @@ package io.quorate.sql.ddl.backfill;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.tso.api.ClusterMeta;

@@ -1,9 +1,9 @@
 package io.quorate.sql.ddl.backfill;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.DdlSession;

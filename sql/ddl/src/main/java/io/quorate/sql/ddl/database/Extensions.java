@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.database;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.AvailableExtension;
-import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -17,7 +16,6 @@ import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.type.ExtensionTypes;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE EXTENSION, and the lookups for DROP and COMMENT.
@@ -70,11 +68,7 @@ public final class Extensions {
                     AvailableExtension.schemaOf(extension, changes.known()),
                     changes.known());
         }
-        DatabaseDescriptor database = changes.known().database();
-        changes.put(
-                database.withExtensions(
-                        Stream.concat(database.extensions().stream(), Stream.of(extension))
-                                .toList()));
+        changes.put(extension);
     }
 
     private static Extension language(@Nullable String namespace) {
@@ -111,12 +105,6 @@ public final class Extensions {
 
     /// Removes one whose dependents are gone.
     public static void remove(Extension extension, SchemaTransaction changes) {
-        changes.comment(new CommentTarget(CommentTarget.EXTENSION, extension.oid(), 0), null);
-        DatabaseDescriptor database = changes.known().database();
-        changes.put(
-                database.withExtensions(
-                        database.extensions().stream()
-                                .filter(each -> !each.equals(extension))
-                                .toList()));
+        changes.remove(extension);
     }
 }

@@ -2,22 +2,19 @@ package io.quorate.sql.ddl.database;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.Renumbering;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.KeyCopies;
+import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.backfill.StoredOids;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.sequence.Sequences;
-import io.quorate.sql.stored.BoundIds;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.txn.internal.InternalTransaction;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 
 /// Copies the objects and rows of a database into a new one. The objects get new ids. Rows and index
@@ -31,23 +28,16 @@ final class TemplateCopy {
         this.template = template;
         objects = template.catalog().objects(template.databaseOid());
 
-        List<Record> roots = new ArrayList<>(template.database().extensions());
-        roots.add(objects);
-        roots.add(template.replication());
-        roots.addAll(template.database().searchConfigurations());
-        numbers = new Renumbering(roots, meta::allocateIds);
+        numbers = Renumbering.ofDatabase(template, objects, meta::allocateIds);
     }
 
     DatabaseDescriptor descriptor(long oid, String name) {
-        return numbers.apply(
-                template.database().copyAs(oid, name),
-                new BoundIds(template, numbers::id)::replaceIn);
+        return template.database().renumbered(numbers).copyAs(oid, name);
     }
 
     void writeTo(DatabaseDescriptor database, DdlSession session, Sequences sequences) {
         SchemaTransaction changes = session.changes();
-        SchemaObjects copies =
-                numbers.apply(objects, new BoundIds(template, numbers::id)::replaceIn);
+        SchemaObjects copies = objects.renumbered(numbers);
         changes.changeIn(database.oid(), _ -> copies);
         InternalTransaction transaction = changes.transaction();
         for (SequenceDescriptor sequence : objects.sequences().values()) {

@@ -1,11 +1,11 @@
 package io.quorate.sql.ddl.legacy;
 
 import io.quorate.sql.access.Acls;
-import io.quorate.sql.catalog.CommentTarget;
-import io.quorate.sql.catalog.ListedTable;
-import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.listing.ListedTable;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;

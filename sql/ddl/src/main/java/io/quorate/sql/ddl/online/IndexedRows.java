@@ -2,8 +2,8 @@ package io.quorate.sql.ddl.online;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.row.TableRows;

@@ -1,6 +1,6 @@
 /// Builds and drops indexes while writers go on, after F1's online schema change.
 ///
-/// An index passes through the states of [io.quorate.sql.catalog.IndexDescriptor.State], one committed
+/// An index passes through the states of [io.quorate.sql.catalog.part.IndexDescriptor.State], one committed
 /// table version each. A version accepts the writers of the one before it, and the next step waits
 /// until those have ended. So at most two adjacent states write at a time, and these are safe together:
 /// nobody adds entries while a writer could leave them behind, and the backfill starts once every writer

@@ -7,17 +7,17 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
-import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Publication.Action;
 import io.quorate.sql.catalog.Publication.Member;
 import io.quorate.sql.catalog.Publication.SchemaMember;
 import io.quorate.sql.catalog.Replication;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -112,7 +112,7 @@ public record PublicationChanges(DdlSession session) {
             RoleDescriptor owner =
                     RoleDirectory.resolve(change.owner(), schema(), session.principal());
             new StatementPrivileges(schema(), session.searchPath(), session.principal())
-                    .changeOwner(Securable.of(publication), owner);
+                    .changeOwner(Securable.of(publication, schema()), owner);
             Ownership.change(publication.oid(), change.owner(), session);
         } else {
             throw Check.unreachable("the parser knows no other action");

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl.publication;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Publication.Member;
@@ -11,6 +10,7 @@ import io.quorate.sql.catalog.Replication.Identity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.AlterAction;

@@ -2,8 +2,8 @@ package io.quorate.sql.ddl.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.DefaultNames;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.listing.DefaultNames;
 import io.quorate.sql.parse.ast.QualifiedName;
 import java.util.Set;
 import java.util.TreeSet;

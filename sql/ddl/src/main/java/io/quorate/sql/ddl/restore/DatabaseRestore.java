@@ -4,24 +4,23 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.RoleDirectory;
-import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.Publication;
-import io.quorate.sql.catalog.Renumbering;
-import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.backfill.StoredOids;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.sequence.CounterStore;
-import io.quorate.sql.stored.BoundIds;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,13 +53,9 @@ public final class DatabaseRestore {
         }
         DatabaseDescriptor old = past.database();
         SchemaObjects objects = withLiveRoles(past.catalog().objects(old.oid()));
-        List<Record> roots = new ArrayList<>(old.extensions());
-        roots.add(objects);
-        roots.add(old.replication());
-        roots.addAll(old.searchConfigurations());
-        Renumbering numbers = new Renumbering(roots, meta::allocateIds);
+        Renumbering numbers = Renumbering.ofDatabase(past, objects, meta::allocateIds);
 
-        SchemaObjects copies = numbers.apply(objects, new BoundIds(past, numbers::id)::replaceIn);
+        SchemaObjects copies = objects.renumbered(numbers);
         for (TableDescriptor table : objects.tables().values()) {
             TableDescriptor copy =
                     Check.present(copies.tables().get(numbers.id(table.oid())), "all are copied");
@@ -127,7 +122,7 @@ public final class DatabaseRestore {
     private DatabaseDescriptor descriptor(String name, Renumbering numbers) {
         DatabaseDescriptor old = past.database();
         DatabaseDescriptor database =
-                numbers.apply(old, new BoundIds(past, numbers::id)::replaceIn)
+                old.renumbered(numbers)
                         .copyAs(session.newId(), name)
                         .withOptions(
                                 old.connectionLimit(), old.allowsConnections(), old.isTemplate())

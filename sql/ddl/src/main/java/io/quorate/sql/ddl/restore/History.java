@@ -4,7 +4,7 @@ import io.quorate.region.api.RegionClient;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.ddl.schema.SchemaManager;

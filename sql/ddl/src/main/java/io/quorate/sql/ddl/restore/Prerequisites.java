@@ -5,14 +5,9 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.AvailableExtension;
-import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.CollationDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RelationColumn;
-import io.quorate.sql.catalog.Renumbering;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
@@ -20,13 +15,18 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.ExtensionType;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -36,7 +36,6 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.build.Trees;
 import io.quorate.sql.row.IndexTerms;
-import io.quorate.sql.stored.BoundIds;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
@@ -106,11 +105,9 @@ final class Prerequisites {
     /// Makes references lead to the live objects, and throws if a live type might not take the old values.
     void redirect(Renumbering numbers) {
         liveOids.forEach(numbers::redirect);
-        BoundIds sql = new BoundIds(past, numbers::id);
+
         liveTypes.forEach((old, now) -> {
-            TypeDescriptor renumbered =
-                    (TypeDescriptor) numbers.apply((Record) old, sql::replaceIn);
-            if (!takesValuesOf(now, renumbered)) {
+            if (!takesValuesOf(now, old.renumbered(numbers))) {
                 throw changed("type", old.name());
             }
         });

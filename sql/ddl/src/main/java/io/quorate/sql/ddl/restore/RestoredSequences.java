@@ -1,13 +1,13 @@
 package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.env.Cancellation;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.sequence.CounterStore;
 import io.quorate.sql.stored.Dependencies;

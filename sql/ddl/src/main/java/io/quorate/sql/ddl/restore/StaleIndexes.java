@@ -2,15 +2,14 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.Renumbering;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
+import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.stored.BoundIds;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayDeque;
@@ -75,7 +74,7 @@ record StaleIndexes(Schema past, Renumbering numbers, ClusterMeta meta, DdlSessi
         if (routine == null) {
             return false;
         }
-        RoutineDescriptor was = numbers.apply(routine, new BoundIds(past, numbers::id)::replaceIn);
+        RoutineDescriptor was = routine.renumbered(numbers);
         RoutineDescriptor now = live.routine(was.oid());
         return now == null
                 || !now.body().equals(was.body())

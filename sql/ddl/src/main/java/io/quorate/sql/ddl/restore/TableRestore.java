@@ -5,33 +5,32 @@ import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
-import io.quorate.sql.catalog.CollationDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.CommentTarget;
-import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.CatalogKind;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Hierarchy;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.Inheritance;
 import io.quorate.sql.catalog.NamespaceDescriptor;
-import io.quorate.sql.catalog.PartitionIndex;
-import io.quorate.sql.catalog.Partitioning;
-import io.quorate.sql.catalog.Renumbering;
-import io.quorate.sql.catalog.RightsDescriptor;
-import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.PartitionIndex;
+import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.backfill.StoredOids;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.stored.BoundIds;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +42,10 @@ import org.jspecify.annotations.Nullable;
 /// Adds tables of a [RestoreSource] to the session's database, with their indexes, constraints, triggers, policies,
 /// sequences, privileges and comments, and with the [Prerequisites] that are missing there.
 public final class TableRestore {
+    /// The order in which prerequisites are announced. Other kinds come first.
+    private static final List<CatalogKind> NOTICE_ORDER =
+            List.of(CatalogKind.TYPE, CatalogKind.ROUTINE, CatalogKind.SEQUENCE);
+
     private final RestoreSource source;
     private final ClusterMeta meta;
     private final DdlSession session;
@@ -126,7 +129,7 @@ public final class TableRestore {
         securablesOf(all).forEach(this::requireOwner);
         warnOfSequences(own);
         Renumbering numbers =
-                new Renumbering(keepsIds ? List.of() : List.of(all), meta::allocateIds);
+                new Renumbering(past, keepsIds ? List.of() : all.all(), meta::allocateIds);
         prerequisites.redirect(numbers);
         List<RightsDescriptor> rights = rightsOf(own, prerequisites.missing(), numbers);
 
@@ -301,17 +304,11 @@ public final class TableRestore {
                         .anyMatch(each -> each.oid() == trigger.origin() && isOfMember(each));
     }
 
-    private static List<Securable> securablesOf(SchemaObjects objects) {
-        List<Securable> all = new ArrayList<>();
-        for (TableDescriptor table : objects.tables().values()) {
-            all.add(Securable.of(table));
-            TablePart.of(table).forEach(part -> all.add(Securable.of(part)));
-        }
-        objects.sequences().values().forEach(each -> all.add(Securable.of(each)));
-        objects.types().values().forEach(each -> all.add(Securable.of(each)));
-        objects.routines().values().forEach(each -> all.add(Securable.of(each)));
-        objects.collations().values().forEach(each -> all.add(Securable.of(each)));
-        return all;
+    private List<Securable> securablesOf(SchemaObjects objects) {
+        return Securable.withPartitions(
+                objects.all().stream()
+                        .sorted(Comparator.comparing(each -> !(each instanceof TableDescriptor))),
+                past);
     }
 
     /// By the owner that the object had.
@@ -340,7 +337,7 @@ public final class TableRestore {
                             ? root.newName()
                             : names.choose(schema, old.name(), root.table().name(), root.newName());
             TableDescriptor table =
-                    renumbered(old, numbers).change().schema(schema).name(name).build();
+                    old.renumbered(numbers).change().schema(schema).name(name).build();
             Partitioning parts = table.partitioning();
             if (parts != null) {
                 table = table.withPartitioning(parts.mapPartitions(part -> named(part, root)));
@@ -375,24 +372,22 @@ public final class TableRestore {
     }
 
     private void putPrerequisites(SchemaObjects missing, Renumbering numbers) {
-        for (CollationDescriptor collation : missing.collations().values()) {
-            announce(Securable.of(collation));
-            changes.put(renumbered(collation, numbers));
-        }
-        for (TypeDescriptor type : missing.types().values()) {
-            announce(Securable.of(type));
-            names.require(type.schema(), type.name());
-            changes.put((TypeDescriptor) renumbered((Record) type, numbers));
-        }
-        for (RoutineDescriptor routine : missing.routines().values()) {
-            announce(Securable.of(routine));
-            changes.put(renumbered(routine, numbers));
-        }
-        for (SequenceDescriptor sequence : missing.sequences().values()) {
-            announce(Securable.of(sequence));
-            names.require(sequence.schema(), sequence.name());
-            RestoredSequences.put(
-                    renumbered(sequence, numbers), source.positionOf(sequence), session);
+        for (CatalogObject object :
+                missing.all().stream()
+                        .sorted(
+                                Comparator.comparingInt(
+                                        each -> NOTICE_ORDER.indexOf(each.catalogKind())))
+                        .toList()) {
+            announce(Securable.of(object, past));
+            if (object instanceof TypeDescriptor || object instanceof SequenceDescriptor) {
+                names.require(object.schemaIn(past), object.name());
+            }
+            if (object instanceof SequenceDescriptor sequence) {
+                RestoredSequences.put(
+                        sequence.renumbered(numbers), source.positionOf(sequence), session);
+            } else {
+                changes.put(object.renumbered(numbers));
+            }
         }
     }
 
@@ -425,7 +420,7 @@ public final class TableRestore {
         TableDescriptor table = Check.present(tables.get(old.ownerTable()), "it has an owner");
         String oldTable = Check.present(past.table(old.ownerTable()), "it had an owner").name();
         RestoredSequences.put(
-                renumbered(old, numbers)
+                old.renumbered(numbers)
                         .withSchema(table.schema())
                         .withName(names.choose(table.schema(), old.name(), oldTable, table.name())),
                 source.positionOf(old),
@@ -449,12 +444,8 @@ public final class TableRestore {
                             && !target.isInDatabaseDescriptor()
                             && target.classOid() != CommentTarget.NAMESPACE
                             && all.has(target)) {
-                        changes.comment(renumbered(target, numbers), text);
+                        changes.comment(target.renumbered(numbers), text);
                     }
                 });
-    }
-
-    private <R extends Record> R renumbered(R descriptor, Renumbering numbers) {
-        return numbers.apply(descriptor, new BoundIds(past, numbers::id)::replaceIn);
     }
 }

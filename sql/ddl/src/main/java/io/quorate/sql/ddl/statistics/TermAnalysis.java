@@ -5,7 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.exec.coprocessor.PureContext;
 import io.quorate.sql.exec.expression.ExpressionCompiler;

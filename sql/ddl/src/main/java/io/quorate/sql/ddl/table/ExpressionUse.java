@@ -1,16 +1,16 @@
 package io.quorate.sql.ddl.table;
 
-import io.quorate.sql.catalog.CheckDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.InstalledClasses;
-import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.builtin.InstalledClasses;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.PolicyDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;

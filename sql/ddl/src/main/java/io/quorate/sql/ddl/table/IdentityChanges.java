@@ -2,11 +2,11 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor.Generation;
-import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor.Generation;
+import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;

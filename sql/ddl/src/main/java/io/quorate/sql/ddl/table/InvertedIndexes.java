@@ -2,13 +2,13 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.IndexAttribute;
-import io.quorate.sql.catalog.IndexAttribute.ColumnClass;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.InstalledClasses;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.builtin.InstalledClasses;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.IndexAttribute.ColumnClass;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;

@@ -2,10 +2,10 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.Inheritance;
-import io.quorate.sql.catalog.Partitioning;
-import io.quorate.sql.catalog.Partitioning.Partition;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.Partitioning.Partition;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import java.util.ArrayList;

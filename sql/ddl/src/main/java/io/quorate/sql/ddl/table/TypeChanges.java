@@ -2,18 +2,18 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.Derived;
-import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.PolicyDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.PolicyDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.collation.IndexCollations;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
@@ -276,7 +276,9 @@ final class TypeChanges {
         }
         TableDescriptor typed = table.withColumns(columns, table.nextColumnId());
         for (IndexDescriptor index : typed.indexes()) {
-            index.method().sortColumns(typed, index).forEach(TableBuilder::requireIndexable);
+            index.method()
+                    .sortColumns(typed.columnsOf(index), index)
+                    .forEach(TableBuilder::requireIndexable);
         }
         Schema schema = session.changes().known();
         ExclusionChanges.requireTypes(typed, schema);

@@ -6,7 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.print.AstPrinter;

@@ -8,7 +8,7 @@ import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads.Recorded;
-import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.nested.BodyExpression;
 import io.quorate.sql.nested.BodyStatement;

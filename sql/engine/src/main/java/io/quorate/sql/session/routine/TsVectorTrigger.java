@@ -2,10 +2,10 @@ package io.quorate.sql.session.routine;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.BuiltInTrigger;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.textanalysis.Configurations;
 import io.quorate.sql.nested.TriggerCall;

@@ -2,8 +2,8 @@ package io.quorate.sql.session.setting;
 
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -2,12 +2,12 @@ package io.quorate.sql.session.utility;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.Deferral;
-import io.quorate.sql.catalog.ForeignKeyDescriptor;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
+import io.quorate.sql.catalog.part.Deferral;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TransactionStatement.SetConstraints;

@@ -5,9 +5,9 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import java.util.function.Predicate;
 
 /// Who sees an object in information_schema: its owner, and for most views a role with some privilege on it.

@@ -1,9 +1,9 @@
 package io.quorate.sql.system.pgcatalog;
 
-import io.quorate.sql.catalog.IndexAttribute;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.InstalledClasses;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.InstalledClasses;
+import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.row.IndexTerms;

@@ -1,20 +1,20 @@
 package io.quorate.sql.system.pgcatalog;
 
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Hierarchy;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.Inheritance;
-import io.quorate.sql.catalog.ListedTable;
-import io.quorate.sql.catalog.Partitioning;
-import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.catalog.listing.ListedTable;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;

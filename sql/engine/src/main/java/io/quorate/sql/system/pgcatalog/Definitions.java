@@ -4,21 +4,21 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.bind.scope.BindContext;
-import io.quorate.sql.catalog.CheckDescriptor;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Derived;
-import io.quorate.sql.catalog.ForeignKeyDescriptor;
-import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
-import io.quorate.sql.catalog.IndexAttribute;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.ColumnOrder;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
+import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.RelationColumn;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
@@ -101,7 +101,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 : Identifiers.quote(column.name());
     }
 
-    DefinitionBinder stored() {
+    public DefinitionBinder stored() {
         return binder.definitions(new BindContext(names.schema(), names.searchPath(), format));
     }
 

@@ -1,9 +1,9 @@
 package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.catalog.AvailableExtension;
-import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.textsearch.catalog.TextSearchObject;

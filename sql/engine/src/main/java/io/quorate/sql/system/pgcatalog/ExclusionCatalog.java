@@ -1,10 +1,10 @@
 package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.IndexAttribute;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exclusion.GistClass;
 import io.quorate.sql.function.resolve.Operators;
 import io.quorate.sql.system.view.Oids;

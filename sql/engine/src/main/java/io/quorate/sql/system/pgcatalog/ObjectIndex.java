@@ -1,15 +1,15 @@
 package io.quorate.sql.system.pgcatalog;
 
-import io.quorate.sql.catalog.CheckDescriptor;
-import io.quorate.sql.catalog.ForeignKeyDescriptor;
-import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.listing.ListedTable;
+import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.access.RoleDirectory;
-import io.quorate.sql.catalog.PolicyDescriptor;
-import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.PolicyDescriptor;
+import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.SqlArray;

@@ -6,10 +6,10 @@ import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.ScramVerifier;
-import io.quorate.sql.catalog.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.SessionFormat;
@@ -140,7 +140,7 @@ public final class RoleFamily {
     }
 
     /// The rows of `pg_db_role_setting` that are about roles.
-    static void settings(Schema schema, RowSet rows) {
+    public static void settings(Schema schema, RowSet rows) {
         for (RoleDescriptor role : schema.roles()) {
             role.settings()
                     .forEach((database, values) -> {
@@ -175,7 +175,7 @@ public final class RoleFamily {
     /// The access control list; null where nothing was granted.
     ///
     /// @param column 0 for the whole object
-    static @Nullable Object rights(Schema schema, long object, int column) {
+    public static @Nullable Object rights(Schema schema, long object, int column) {
         List<Grant> all = Acls.explicit(schema, object);
         List<Grant> grants =
                 all == null

@@ -166,7 +166,8 @@ public final class RoutineNames {
     ///
     /// @param mode `i` in, `v` variadic, `o` out
     /// @param defaultText null where it has none
-    record Parameter(@Nullable String name, SqlType type, char mode, @Nullable String defaultText) {
+    public record Parameter(
+            @Nullable String name, SqlType type, char mode, @Nullable String defaultText) {
         String text(boolean withDefault) {
             StringBuilder text = new StringBuilder(mode == 'v' ? "VARIADIC " : "");
             text.append(mode == 'o' ? "OUT " : "").append(name == null ? "" : name + " ");
@@ -180,7 +181,7 @@ public final class RoutineNames {
         }
     }
 
-    static List<Parameter> parameters(SqlFunction function) {
+    public static List<Parameter> parameters(SqlFunction function) {
         List<Parameter> parameters = new ArrayList<>();
         List<String> names = function.parameters().names();
         List<String> defaults = function.parameters().defaults();

@@ -6,18 +6,18 @@ import java.util.List;
 
 /// A function that the catalog refers to, such as `int4in`, and that statements cannot call. Types
 /// are told by oid, for `internal` and `cstring` are not among ours.
-record SupportFunction(
+public record SupportFunction(
         long oid,
         String name,
         List<Long> arguments,
         long result,
         String volatility,
         boolean strict) {
-    SupportFunction {
+    public SupportFunction {
         arguments = List.copyOf(arguments);
     }
 
-    static List<SupportFunction> all() {
+    public static List<SupportFunction> all() {
         List<SupportFunction> all = new ArrayList<>();
         for (String[] row : Resources.table("support-functions.tsv")) {
             List<Long> arguments = new ArrayList<>();

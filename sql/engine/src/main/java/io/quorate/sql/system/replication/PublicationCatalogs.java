@@ -1,11 +1,11 @@
 package io.quorate.sql.system.replication;
 
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Publication.Action;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.view.RowSet;

@@ -2,8 +2,8 @@ package io.quorate.sql.exec.constraint;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.nested.RowStore;

@@ -1,7 +1,7 @@
 package io.quorate.sql.exec.dml;
 
-import io.quorate.sql.catalog.Deferral;
-import io.quorate.sql.catalog.TriggerDescriptor.Timing;
+import io.quorate.sql.catalog.part.Deferral;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Timing;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
 import io.quorate.sql.exec.constraint.DeferredChecks;

@@ -3,7 +3,7 @@ package io.quorate.sql.exec.dml;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RowLock;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;

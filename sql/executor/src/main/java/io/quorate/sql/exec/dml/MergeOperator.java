@@ -6,7 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RowLock;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;

@@ -1,12 +1,12 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.catalog.BuiltInTrigger;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
-import io.quorate.sql.catalog.TriggerDescriptor.Timing;
+import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Timing;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;

@@ -1,7 +1,7 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;

@@ -4,7 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RowLock;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;

@@ -2,9 +2,9 @@ package io.quorate.sql.exec.expression;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.catalog.BuiltInTrigger;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
-import io.quorate.sql.catalog.TriggerDescriptor.Timing;
+import io.quorate.sql.catalog.builtin.BuiltInTrigger;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Timing;
 import io.quorate.sql.exec.runtime.Batching;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.plan.PlanNode;

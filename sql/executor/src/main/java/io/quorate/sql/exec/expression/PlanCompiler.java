@@ -2,7 +2,7 @@ package io.quorate.sql.exec.expression;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.catalog.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Batching;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Evaluators;

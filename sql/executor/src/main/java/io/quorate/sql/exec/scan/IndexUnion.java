@@ -4,7 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.SortKey;
-import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.RowOrder;
 import io.quorate.sql.exec.spill.RowSource;

@@ -5,7 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
-import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.IndexAccess;

@@ -6,7 +6,7 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.SortKey;
-import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PartitionGuard;

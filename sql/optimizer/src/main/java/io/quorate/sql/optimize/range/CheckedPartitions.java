@@ -3,7 +3,7 @@ package io.quorate.sql.optimize.range;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.partition.PartitionMap;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.TypeKind;

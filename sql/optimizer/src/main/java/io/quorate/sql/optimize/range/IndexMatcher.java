@@ -1,7 +1,7 @@
 package io.quorate.sql.optimize.range;
 
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

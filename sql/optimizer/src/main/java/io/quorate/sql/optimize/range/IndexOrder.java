@@ -4,7 +4,7 @@ import io.quorate.sql.algebra.AggregateCall.Order;
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.catalog.ColumnOrder;
+import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.row.KeyComparison;
 import io.quorate.sql.type.TypeKind;
 import java.util.List;

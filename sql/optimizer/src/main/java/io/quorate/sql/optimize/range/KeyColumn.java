@@ -2,7 +2,7 @@ package io.quorate.sql.optimize.range;
 
 import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.ColumnOrder;
+import io.quorate.sql.catalog.part.ColumnOrder;
 import io.quorate.sql.partition.PartitionMap;
 import io.quorate.sql.row.KeyBracket;
 import io.quorate.sql.type.collation.IcuLocale;

@@ -2,7 +2,7 @@ package io.quorate.sql.optimize.range;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

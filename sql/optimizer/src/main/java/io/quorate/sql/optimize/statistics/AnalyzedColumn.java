@@ -1,8 +1,8 @@
 package io.quorate.sql.optimize.statistics;
 
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import java.util.Collection;

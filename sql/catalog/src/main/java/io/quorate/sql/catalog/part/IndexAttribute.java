@@ -1,0 +1,70 @@
+package io.quorate.sql.catalog.part;
+
+import io.quorate.sql.type.collation.IcuLocale;
+import java.util.List;
+
+/// An optional part of an [IndexDescriptor], which has at most one of each kind. Attributes refer to index columns by
+/// position, so a copy for another table keeps them as they are.
+public sealed interface IndexAttribute {
+
+    /// Without what has no effect on the entries.
+    default IndexAttribute withoutOptions() {
+        return this;
+    }
+
+    /// The index is inverted: it has an entry for each term of each column.
+    ///
+    /// @param method as written in USING: `gin` or `gist`
+    /// @param classes one for each column
+    /// @param options of WITH, as `name=value`; they are only shown
+    record Inverted(String method, List<ColumnClass> classes, List<String> options)
+            implements IndexAttribute {
+        public Inverted {
+            classes = List.copyOf(classes);
+            options = List.copyOf(options);
+        }
+
+        @Override
+        public Inverted withoutOptions() {
+            return new Inverted(
+                    method,
+                    classes.stream().map(each -> new ColumnClass(each.name(), List.of())).toList(),
+                    List.of());
+        }
+    }
+
+    /// The entries were computed with ICU: for the order of a column, or in an expression or the predicate.
+    record IcuVersion(String version) implements IndexAttribute {
+        public static final IcuVersion CURRENT = new IcuVersion(IcuLocale.VERSION);
+    }
+
+    /// Regular expressions under ICU collations have Unicode character classes in the index's expressions. Without this
+    /// attribute they have the ASCII classes of cluster version 3.
+    record UnicodeClasses() implements IndexAttribute {}
+
+    /// The index serves an EXCLUDE constraint. Its columns are those compared by `=`, then those compared by `&&`.
+    ///
+    /// @param isGist whether it was declared `USING gist`; it is an ordered index all the same
+    /// @param equalities how many columns are compared by `=`
+    /// @param declared for each element of the constraint, its position in the index
+    record Exclusion(boolean isGist, int equalities, List<Integer> declared)
+            implements IndexAttribute {
+        public Exclusion {
+            declared = List.copyOf(declared);
+        }
+
+        /// @param element counted from 0, as declared
+        public String operator(int element) {
+            return declared.get(element) < equalities ? "=" : "&&";
+        }
+    }
+
+    /// The operator class of an index column.
+    ///
+    /// @param options as `name=value`; they are only shown
+    record ColumnClass(String name, List<String> options) {
+        public ColumnClass {
+            options = List.copyOf(options);
+        }
+    }
+}

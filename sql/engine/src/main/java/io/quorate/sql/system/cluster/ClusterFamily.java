@@ -1,0 +1,301 @@
+package io.quorate.sql.system.cluster;
+
+import static io.quorate.sql.catalog.Schema.PG_CATALOG;
+
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.activity.IndexProgress;
+import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView.OpenCursor;
+import io.quorate.sql.catalog.SystemView.PreparedStatement;
+import io.quorate.sql.catalog.SystemView.Setting;
+import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.lock.model.LockListing;
+import io.quorate.sql.parse.source.PasswordText;
+import io.quorate.sql.system.pgcatalog.Contents;
+import io.quorate.sql.system.pgcatalog.RoleFamily;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.NetworkTypes;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// What stands above tables: schemas, databases, extensions, tablespaces, languages, settings.
+public final class ClusterFamily {
+    /// PostgreSQL's number of UTF8.
+    private static final long UTF8 = 6;
+
+    public void register(Contents contents) {
+        contents.ofSchema(PG_CATALOG, "pg_namespace", this::namespaces);
+        contents.ofSchema(PG_CATALOG, "pg_database", this::databases);
+        contents.ofSchema(PG_CATALOG, "pg_db_role_setting", ClusterFamily::databaseSettings);
+        contents.ofSchema(PG_CATALOG, "pg_shdescription", ClusterFamily::sharedComments);
+        contents.ofSchema(PG_CATALOG, "pg_extension", ClusterFamily::extensions);
+        contents.ofSchema(
+                PG_CATALOG, "pg_available_extensions", ClusterFamily::availableExtensions);
+        contents.ofSchema(PG_CATALOG, "pg_tablespace", (schema, rows) -> tablespaces(rows));
+        contents.ofSchema(PG_CATALOG, "pg_language", (schema, rows) -> languages(rows));
+        contents.ofSession(PG_CATALOG, "pg_settings", ClusterFamily::settings);
+        contents.ofSession(PG_CATALOG, "pg_prepared_statements", ClusterFamily::preparedStatements);
+        contents.ofSession(PG_CATALOG, "pg_cursors", ClusterFamily::cursors);
+        contents.ofSession(PG_CATALOG, "pg_stat_database", ClusterFamily::databaseStatistics);
+        contents.ofSession(PG_CATALOG, "pg_stat_activity", ClusterFamily::sessions);
+        contents.ofSession(PG_CATALOG, "pg_stat_progress_create_index", ClusterFamily::indexBuilds);
+    }
+
+    private void namespaces(Schema schema, RowSet rows) {
+        Oids.listedSchemas(schema)
+                .forEach((name, oid) ->
+                        rows.row()
+                                .set("oid", oid)
+                                .set("nspname", name)
+                                .set("nspowner", RoleFamily.owner(schema, oid))
+                                .set("nspacl", RoleFamily.rights(schema, oid, 0)));
+    }
+
+    private void databases(Schema schema, RowSet rows) {
+        for (DatabaseDescriptor database : schema.catalog().databases()) {
+            rows.row()
+                    .set("oid", database.oid())
+                    .set("datname", database.name())
+                    .set("datdba", RoleFamily.owner(schema, database.oid()))
+                    .set("encoding", UTF8)
+                    .set("datlocprovider", "c")
+                    .set("datistemplate", database.isTemplate())
+                    .set("datallowconn", database.allowsConnections())
+                    .set("datconnlimit", database.connectionLimit())
+                    .set("dattablespace", Oids.DEFAULT_TABLESPACE)
+                    .set("datcollate", "C")
+                    .set("datctype", "C")
+                    .set("datacl", RoleFamily.rights(schema, database.oid(), 0));
+        }
+    }
+
+    private static void databaseSettings(Schema schema, RowSet rows) {
+        RoleFamily.settings(schema, rows);
+        for (DatabaseDescriptor database : schema.catalog().databases()) {
+            List<String> settings =
+                    database.settings().entrySet().stream()
+                            .map(each -> each.getKey() + "=" + each.getValue())
+                            .toList();
+            if (!settings.isEmpty()) {
+                rows.row()
+                        .set("setdatabase", database.oid())
+                        .set("setrole", 0)
+                        .set("setconfig", SqlArray.of(SqlType.TEXT, settings));
+            }
+        }
+    }
+
+    private static void sharedComments(Schema schema, RowSet rows) {
+        schema.catalog()
+                .shared()
+                .comments()
+                .forEach((target, text) ->
+                        rows.row()
+                                .set("objoid", target.objectOid())
+                                .set("classoid", target.classOid())
+                                .set("description", text));
+    }
+
+    private static void extensions(Schema schema, RowSet rows) {
+        for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
+            AvailableExtension available = AvailableExtension.of(extension);
+            rows.row()
+                    .set("oid", extension.oid())
+                    .set("extname", extension.name())
+                    .set("extowner", Oids.SUPERUSER)
+                    .set("extnamespace", extension.namespace())
+                    .set("extrelocatable", available != AvailableExtension.PLPGSQL)
+                    .set("extversion", available.version());
+        }
+    }
+
+    private static void availableExtensions(Schema schema, RowSet rows) {
+        for (AvailableExtension each : AvailableExtension.values()) {
+            boolean isInstalled = schema.database().extension(each.sqlName()) != null;
+            rows.row()
+                    .set("name", each.sqlName())
+                    .set("default_version", each.version())
+                    .set("installed_version", isInstalled ? each.version() : null)
+                    .set("comment", each.comment());
+        }
+    }
+
+    private static void tablespaces(RowSet rows) {
+        tablespace(rows, Oids.DEFAULT_TABLESPACE, "pg_default");
+        tablespace(rows, 1664, "pg_global");
+    }
+
+    private static void tablespace(RowSet rows, long oid, String name) {
+        rows.row().set("oid", oid).set("spcname", name).set("spcowner", Oids.SUPERUSER);
+    }
+
+    private static void languages(RowSet rows) {
+        language(rows, Oids.INTERNAL_LANGUAGE, "internal", false);
+        language(rows, 13, "c", false);
+        language(rows, Oids.SQL_LANGUAGE, "sql", true);
+        language(rows, Oids.PLPGSQL_LANGUAGE, "plpgsql", true);
+    }
+
+    private static void language(RowSet rows, long oid, String name, boolean trusted) {
+        rows.row()
+                .set("oid", oid)
+                .set("lanname", name)
+                .set("lanispl", oid == Oids.PLPGSQL_LANGUAGE)
+                .set("lanowner", Oids.SUPERUSER)
+                .set("lanpltrusted", trusted);
+    }
+
+    private static void sessions(SystemContext context, RowSet rows) {
+        Principal reader = Principal.of(context);
+        LockListing locks = context.locks().get();
+        Map<Integer, String> lockWaits = LockFamily.waits(locks);
+        Map<Integer, Long> xids = LockFamily.xids(locks);
+        for (SessionActivity session : context.sessions().get()) {
+            RoleDescriptor user = RoleDirectory.find(reader.schema(), session.user());
+            DatabaseDescriptor database = context.schema().catalog().database(session.database());
+            RowSet.Row row =
+                    rows.row()
+                            .set("datid", session.database())
+                            .set("datname", database == null ? null : database.name())
+                            .set("pid", session.processId())
+                            .set("usesysid", user == null ? null : (Long) user.oid())
+                            .set("usename", session.user())
+                            .set("backend_xid", xids.get(session.processId()))
+                            .set("application_name", session.application());
+            if (!reader.mayObserve(session.user())) {
+                row.set("query", "<insufficient privilege>");
+                continue;
+            }
+            row.set("backend_start", session.startMicros())
+                    .set("state_change", session.changeMicros())
+                    .set("state", session.state().toString())
+                    .set("query", session.query())
+                    .set("backend_type", "client backend");
+            if (session.address() != null) {
+                row.set(
+                                "client_addr",
+                                TypeText.decode(
+                                        NetworkTypes.INET,
+                                        session.address(),
+                                        SessionFormat.DEFAULT))
+                        .set("client_port", session.port());
+            }
+            if (session.transactionMicros() != 0) {
+                row.set("xact_start", session.transactionMicros());
+            }
+            if (session.queryMicros() != 0) {
+                row.set("query_start", session.queryMicros());
+            }
+            if (session.state() != SessionActivity.State.ACTIVE) {
+                row.set("wait_event_type", "Client").set("wait_event", "ClientRead");
+            } else if (lockWaits.containsKey(session.processId())) {
+                row.set("wait_event_type", "Lock")
+                        .set("wait_event", lockWaits.get(session.processId()));
+            }
+        }
+    }
+
+    /// Only the sessions are counted; the other figures are NULL.
+    private static void databaseStatistics(SystemContext context, RowSet rows) {
+        Map<Long, Long> sessions =
+                context.sessions().get().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        SessionActivity::database, Collectors.counting()));
+        for (DatabaseDescriptor database : context.schema().catalog().databases()) {
+            rows.row()
+                    .set("datid", database.oid())
+                    .set("datname", database.name())
+                    .set("numbackends", sessions.getOrDefault(database.oid(), 0L));
+        }
+    }
+
+    /// Rows are counted as tuples; there are no blocks.
+    private static void indexBuilds(SystemContext context, RowSet rows) {
+        Catalog catalog = context.schema().catalog();
+        for (SessionActivity session : context.sessions().get()) {
+            IndexProgress progress = session.progress();
+            DatabaseDescriptor database =
+                    progress == null
+                            ? null
+                            : catalog.database(
+                                    catalog.databaseOfTable(progress.table(), Catalog.SHARED));
+            if (progress != null && database != null) {
+                RowSet.Row row =
+                        rows.row()
+                                .set("pid", session.processId())
+                                .set("datid", database.oid())
+                                .set("datname", database.name())
+                                .set("relid", progress.table())
+                                .set("index_relid", progress.index())
+                                .set("command", progress.command())
+                                .set("phase", progress.phase())
+                                .set("tuples_total", progress.rowsTotal())
+                                .set("tuples_done", progress.rowsDone());
+                List.of(
+                                "lockers_total",
+                                "lockers_done",
+                                "current_locker_pid",
+                                "blocks_total",
+                                "blocks_done",
+                                "partitions_total",
+                                "partitions_done")
+                        .forEach(column -> row.set(column, 0L));
+            }
+        }
+    }
+
+    private static void preparedStatements(SystemContext context, RowSet rows) {
+        for (PreparedStatement statement : context.prepared().get()) {
+
+            rows.row()
+                    .set("name", statement.name())
+                    .set("statement", PasswordText.redacted(statement.text()))
+                    .set("prepare_time", statement.micros())
+                    .set("parameter_types", SqlArray.of(SqlType.REGTYPE, statement.parameterOids()))
+                    .set("from_sql", statement.fromSql())
+                    .set("generic_plans", statement.genericPlans())
+                    .set("custom_plans", statement.customPlans());
+        }
+    }
+
+    private static void cursors(SystemContext context, RowSet rows) {
+        for (OpenCursor cursor : context.cursors().get()) {
+            rows.row()
+                    .set("name", cursor.name())
+                    .set("statement", PasswordText.redacted(cursor.text()))
+                    .set("is_holdable", cursor.holdable())
+                    .set("is_binary", false)
+                    .set("is_scrollable", cursor.scrollable())
+                    .set("creation_time", cursor.micros());
+        }
+    }
+
+    private static void settings(SystemContext context, RowSet rows) {
+        for (Setting setting : context.settings().get()) {
+            rows.row()
+                    .set("name", setting.name())
+                    .set("setting", setting.value())
+                    .set("category", "Quorate")
+                    .set("short_desc", setting.description())
+                    .set("context", setting.changeable() ? "user" : "internal")
+                    .set("vartype", "string")
+                    .set("source", setting.isDefault() ? "default" : "session")
+                    .set("boot_val", setting.defaultValue())
+                    .set("reset_val", setting.startValue())
+                    .set("pending_restart", false);
+        }
+    }
+}

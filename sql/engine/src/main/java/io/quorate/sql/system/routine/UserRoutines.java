@@ -1,0 +1,124 @@
+package io.quorate.sql.system.routine;
+
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
+import io.quorate.sql.catalog.RoutineTypes;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.system.pgcatalog.RoleFamily;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+import java.util.Objects;
+
+/// The rows of pg_proc and pg_aggregate for users' routines.
+final class UserRoutines {
+    private UserRoutines() {}
+
+    static void procedures(Schema schema, RowSet rows) {
+        for (RoutineDescriptor routine : schema.routines()) {
+            RoutineDescriptor.Attributes attributes = routine.attributes();
+            RowSet.Row row =
+                    rows.row()
+                            .set("oid", routine.oid())
+                            .set("proname", routine.name())
+                            .set("pronamespace", Oids.schema(schema, routine.schema()))
+                            .set("proowner", RoleFamily.owner(schema, routine.oid()))
+                            .set("proacl", RoleFamily.rights(schema, routine.oid(), 0))
+                            .set("procost", (Object) attributes.cost())
+                            .set("prorows", (Object) attributes.rows())
+                            .set("prokind", routine.kind().noun().substring(0, 1))
+                            .set("prosecdef", attributes.isSecurityDefiner())
+                            .set("proleakproof", attributes.isLeakproof())
+                            .set("proisstrict", attributes.isStrict())
+                            .set("proretset", routine.returnsSet())
+                            .set("provolatile", String.valueOf(attributes.volatility().code()))
+                            .set("proparallel", String.valueOf(attributes.parallel()))
+                            .set("prorettype", routine.typeOid());
+            if (!attributes.settings().isEmpty()) {
+                row.set(
+                        "proconfig",
+                        SqlArray.of(
+                                SqlType.TEXT,
+                                attributes.settings().stream()
+                                        .map(each -> each.name() + "=" + each.value())
+                                        .toList()));
+            }
+            setParameters(row, routine, schema);
+            switch (routine.body()) {
+                case RoutineDescriptor.Source source ->
+                        row.set("prosrc", source.text())
+                                .set(
+                                        "prolang",
+                                        source.language().equals(RoutineDescriptor.SQL)
+                                                ? Oids.SQL_LANGUAGE
+                                                : Oids.PLPGSQL_LANGUAGE);
+                case RoutineDescriptor.Standard standard ->
+                        row.set("prosqlbody", String.join("; ", standard.texts()))
+                                .set("prolang", Oids.SQL_LANGUAGE);
+                case RoutineDescriptor.Aggregation _ ->
+                        row.set("prosrc", "aggregate_dummy").set("prolang", Oids.INTERNAL_LANGUAGE);
+            }
+        }
+    }
+
+    private static void setParameters(RowSet.Row row, RoutineDescriptor routine, Schema schema) {
+        List<Parameter> all = routine.parameters();
+        List<String> defaults =
+                all.stream().map(Parameter::defaultSql).filter(Objects::nonNull).toList();
+        row.set("pronargs", routine.inputs().size())
+                .set("pronargdefaults", defaults.size())
+                .set("proargtypes", SqlArray.vector(SqlType.OID, routine.inputTypes().toArray()))
+                .set("proargdefaults", defaults.isEmpty() ? null : String.join(", ", defaults));
+        if (routine.isVariadic()) {
+            row.set(
+                    "provariadic",
+                    RoutineFamily.variadicElement(
+                            RoutineTypes.of(routine.inputTypes().getLast(), schema)));
+        }
+        if (all.stream().anyMatch(each -> !each.name().isEmpty())) {
+            row.set(
+                    "proargnames",
+                    SqlArray.of(SqlType.TEXT, all.stream().map(Parameter::name).toList()));
+        }
+        if (all.stream().anyMatch(each -> each.mode() != RoutineDescriptor.Mode.IN)) {
+            row.set(
+                            "proallargtypes",
+                            SqlArray.of(SqlType.OID, all.stream().map(Parameter::typeOid).toList()))
+                    .set(
+                            "proargmodes",
+                            SqlArray.of(
+                                    SqlType.CHAR,
+                                    all.stream().map(each -> letter(each.mode())).toList()));
+        }
+    }
+
+    private static String letter(RoutineDescriptor.Mode mode) {
+        return switch (mode) {
+            case IN -> "i";
+            case OUT -> "o";
+            case INOUT -> "b";
+            case VARIADIC -> "v";
+            case TABLE -> "t";
+        };
+    }
+
+    static void aggregates(Schema schema, RowSet rows) {
+        for (RoutineDescriptor routine : schema.routines()) {
+            if (routine.body() instanceof RoutineDescriptor.Aggregation steps) {
+                rows.row()
+                        .set("aggfnoid", routine.oid())
+                        .set("aggkind", "n")
+                        .set("aggtransfn", steps.transitionFunction())
+                        .set("aggfinalfn", steps.finalFunction())
+                        .set("aggcombinefn", steps.combineFunction())
+                        .set("aggfinalextra", steps.hasFinalExtra())
+                        .set("aggfinalmodify", "r")
+                        .set("aggmfinalmodify", "r")
+                        .set("aggtranstype", steps.typeOid())
+                        .set("agginitval", steps.initial());
+            }
+        }
+    }
+}
