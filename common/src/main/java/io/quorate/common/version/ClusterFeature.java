@@ -54,6 +54,7 @@ public enum ClusterFeature {
     UNICODE_CLASSES(4, "a character class under an ICU collation"),
     LEAF_TABLE_LOCKS(4, "a list of a forwarded statement's table locks"),
     BOUND_BODIES(4, "a routine with a bound body"),
+    AUTOMATIC_PARTITION_UPGRADE(4, "the automatic conversion of partitions"),
     ;
 
     private final int since;

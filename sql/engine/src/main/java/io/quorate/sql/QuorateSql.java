@@ -29,9 +29,12 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
+import io.quorate.sql.ddl.legacy.BackgroundUpgrade;
 import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableGroups;
@@ -66,6 +69,7 @@ import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.EventsView;
+import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.TableRegionsView;
@@ -78,6 +82,7 @@ import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -415,7 +420,10 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         services.sequences().start();
         services.statistics().start();
         delegates.start();
-        new JobResumer(schemas, this::resumeIndexJobs).start();
+        BackgroundUpgrade partitions =
+                new BackgroundUpgrade(
+                        schemas, services.locks(), services.statistics(), new UpgradeSessions());
+        new JobResumer(schemas, this::resumeIndexJobs, partitions::look).start();
     }
 
     /// Gives the first superuser a password before anybody logs in on this node.
@@ -491,6 +499,44 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         RESTORING,
                         Client.LOCAL)) {
             return session.changeSchema("quorate restore", commits, change);
+        }
+    }
+
+    /// These sessions are not listed, so they take no client's connection slot and do not keep their database in use.
+    private final class UpgradeSessions implements BackgroundUpgrade.Sessions {
+        @Override
+        public long oldestTransactionMicros(long database) {
+            long now = new SessionClock(env.clock()).nowMicros();
+            return services.sessions().in(database).stream()
+                    .filter(session -> session.transactionMicros() != 0)
+                    .mapToLong(session -> now - session.transactionMicros())
+                    .max()
+                    .orElse(0);
+        }
+
+        @Override
+        public @Nullable Long bytesOf(TableDescriptor table, Schema schema) {
+            Principal reader = Principal.of(schema, RoleDirectory.superuser(schema).oid());
+            return new RelationSizes(services.regions(), schema, reader).ofTable(table, true, true);
+        }
+
+        @Override
+        public void changeSchema(
+                RoleDescriptor role,
+                long database,
+                Consumer<Session> opened,
+                Consumer<DdlSession> change) {
+            upgradeCatalog();
+            Map<String, String> settings = new TreeMap<>(RESTORING);
+            settings.put("lock_timeout", "1s");
+            SessionLogin login =
+                    new SessionLogin(schemas, role, database, freeProcessId(), Client.LOCAL);
+            try (SqlSession session =
+                    new SqlSession(services, forwarding, login, settings, () -> {})) {
+                session.yieldInDeadlocks();
+                opened.accept(session);
+                session.changeSchema("upgrading partitions", true, change);
+            }
         }
     }
 

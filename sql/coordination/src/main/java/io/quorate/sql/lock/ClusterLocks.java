@@ -108,6 +108,11 @@ public final class ClusterLocks {
         return locks;
     }
 
+    /// Whether this node hosts the locks of the cluster, as far as it knows.
+    public boolean isHost() {
+        return env.node().equals(authority.leader());
+    }
+
     /// The locks and transactions of all nodes that answer.
     public LockListing list() {
         List<LockListing.Lock> locks = new ArrayList<>();

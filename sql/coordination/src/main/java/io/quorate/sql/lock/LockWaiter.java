@@ -29,10 +29,12 @@ final class LockWaiter implements AutoCloseable {
     private final Env env;
     private final Waiter waiter;
     private final long timeoutNanos;
+    private final boolean detectsDeadlocks;
     private boolean isRegistered;
 
     /// @param timeoutMillis for each lock; 0 for none
-    LockWaiter(ClusterLocks cluster, Waiter waiter, long timeoutMillis) {
+    LockWaiter(ClusterLocks cluster, Waiter waiter, long timeoutMillis, boolean detectsDeadlocks) {
+        this.detectsDeadlocks = detectsDeadlocks;
         this.cluster = cluster;
         this.env = cluster.env();
         this.waiter = waiter;
@@ -60,7 +62,9 @@ final class LockWaiter implements AutoCloseable {
             List<Blocker> blockers = cluster.blockersOf(waiter.session(), false);
             if (!request.outcome().isDone()) {
                 checkTimeout(request, blockers, env.clock().nanos() - since);
-                checkDeadlock(request, blockers, client);
+                if (detectsDeadlocks) {
+                    checkDeadlock(request, blockers, client);
+                }
             }
             sliceNanos = Math.min(SLICE_NANOS_MAX, 2 * sliceNanos);
         }

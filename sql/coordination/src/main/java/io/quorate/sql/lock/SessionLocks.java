@@ -1,5 +1,6 @@
 package io.quorate.sql.lock;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.lock.model.Claim;
@@ -62,6 +63,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
 
     private volatile Timestamp commitLimit = Timestamp.ZERO;
     private long waits;
+    private boolean detectsDeadlocks = true;
     private volatile @Nullable InternalTransaction transaction;
     private volatile @Nullable Thread thread;
 
@@ -139,6 +141,13 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
             release(List.copyOf(tries));
         }
         missing.forEach(tag -> lock(tag, mode, scope));
+    }
+
+    /// Hides the session's later waits from the deadlock detector, so that no other session becomes their victim. Its
+    /// `lock_timeout` ends such a cycle.
+    public void yieldInDeadlocks() {
+        Check.that(timeoutMillis.getAsLong() > 0, "a hidden wait has a timeout");
+        detectsDeadlocks = false;
     }
 
     /// Takes a lock unless that means waiting for another session.
@@ -281,7 +290,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private LockWaiter newWaiter() {
         Timestamp start = transactionStart();
         Waiter waiter = new Waiter(processId, start == null ? List.of() : List.of(start));
-        return new LockWaiter(cluster, waiter, timeoutMillis.getAsLong());
+        return new LockWaiter(cluster, waiter, timeoutMillis.getAsLong(), detectsDeadlocks);
     }
 
     /// Records a granted claim.

@@ -398,6 +398,11 @@ public final class SqlSession
         });
     }
 
+    /// Leaves deadlocks with this session to its `lock_timeout`. For a session without a client.
+    public void yieldInDeadlocks() {
+        transactions.locks().yieldInDeadlocks();
+    }
+
     /// Runs a schema change that has no SQL form, and returns its notices. For a session without a client.
     ///
     /// @param commits false leaves the change to be rolled back when the session is closed

@@ -79,7 +79,7 @@ public record RelationSizes(RegionClient regions, Schema schema, Principal reade
         return exists ? 0L : null;
     }
 
-    @Nullable Long ofTable(TableDescriptor table, boolean own, boolean indexes) {
+    public @Nullable Long ofTable(TableDescriptor table, boolean own, boolean indexes) {
         return sum(
                 table.indexes().stream()
                         .filter(index -> index.primary() ? own : indexes)

@@ -143,8 +143,16 @@ public final class Backfill {
             TableDescriptor table,
             Supplier<@Nullable Object @Nullable []> source,
             Consumer<@Nullable Object[]> hiddenColumns) {
+        return load(table, source, hiddenColumns, captured.of(table, schema, format::names));
+    }
+
+    /// @param capture logs the rows for replication slots; null for rows that are not new to them
+    public long load(
+            TableDescriptor table,
+            Supplier<@Nullable Object @Nullable []> source,
+            Consumer<@Nullable Object[]> hiddenColumns,
+            @Nullable TableCapture capture) {
         TableLoad load = newLoad(new TableRows(table), table.secondary());
-        TableCapture capture = captured.of(table, schema, format::names);
         long count = 0;
         for (@Nullable Object[] next = source.get(); next != null; next = source.get()) {
             @Nullable Object[] row = Arrays.copyOf(next, table.columns().size());

@@ -71,6 +71,28 @@ public final class PartitionUpgrade {
         }
     }
 
+    /// Upgrades a table that nobody has asked for, unless that would change what subscribers receive.
+    static void runUnattended(long oid, DdlSession session) {
+        Schema schema = session.changes().known();
+        TableDescriptor table = schema.table(oid);
+        if (table == null || table.partitioning() == null) {
+            return;
+        }
+        if (!schema.replication().routesOf(table, schema).isEmpty()) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "table \""
+                            + table.name()
+                            + "\" is published, and its subscribers may lack its partitions");
+        }
+        // Writers lock a view before its table.
+        for (TablePart part : TablePart.of(table)) {
+            ViewDependencies.readersOf(part.oid(), 0, schema)
+                    .forEach(view -> session.changes().lockToAlter(view.relation()));
+        }
+        run(table, session);
+    }
+
     private void upgrade(TableDescriptor found) {
         changes.takeOver(List.of(found));
         Schema before = changes.known();
@@ -121,7 +143,8 @@ public final class PartitionUpgrade {
                                 .load(
                                         partition,
                                         () -> sorted.next(partition.oid(), positions),
-                                        session.hiddenColumns(partition));
+                                        session.hiddenColumns(partition),
+                                        null);
                 changes.put(
                         count == 0
                                 ? partition

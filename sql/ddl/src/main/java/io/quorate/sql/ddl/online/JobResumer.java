@@ -11,6 +11,7 @@ import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,7 @@ public final class JobResumer {
     private final Env env;
     private final SchemaManager schemas;
     private final Runner runner;
+    private final Consumer<Catalog> otherJobs;
     private final Set<Long> running = ConcurrentHashMap.newKeySet();
     private long finishedVersion = -1; // owned by the loop
 
@@ -31,7 +33,9 @@ public final class JobResumer {
         void resume(long database, long table);
     }
 
-    public JobResumer(SchemaManager schemas, Runner runner) {
+    /// @param otherJobs starts the other work that a catalog calls for. Called at each look; must not wait
+    public JobResumer(SchemaManager schemas, Runner runner, Consumer<Catalog> otherJobs) {
+        this.otherJobs = otherJobs;
         this.env = schemas.env();
         this.schemas = schemas;
         this.runner = runner;
@@ -52,7 +56,11 @@ public final class JobResumer {
 
     private void look() {
         Catalog catalog = schemas.leases().current();
-        if (catalog == null || catalog.version() == finishedVersion) {
+        if (catalog == null) {
+            return;
+        }
+        otherJobs.accept(catalog);
+        if (catalog.version() == finishedVersion) {
             return;
         }
         boolean isFinished = true;

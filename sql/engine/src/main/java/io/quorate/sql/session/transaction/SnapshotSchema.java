@@ -119,7 +119,8 @@ final class SnapshotSchema {
         if (now == null || !isIn(now.catalog(), table)) {
             return false;
         }
-        if (ofSnapshot.table(table.oid()) != null) {
+        // A partition that shared the storage of its table had rows, but no descriptor.
+        if (ofSnapshot.schema(database).relation(table.oid()) != null) {
             return table.isPartitioned();
         }
         return (!isScanned || table.inheritance().isPartition())

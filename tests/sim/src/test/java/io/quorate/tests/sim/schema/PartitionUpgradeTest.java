@@ -38,8 +38,8 @@ final class PartitionUpgradeTest {
                             """
                                     .replace("@", table));
         }
-        scenario.upgrade();
-
+        // Version 3 converts nothing by itself.
+        scenario.upgradeTo(new VersionRange(2, 3));
         // A writer holds it up between the tables.
         Promise<String> upgrade = startBehind(scenario.connect(1));
         scenario.losePowerAndRestart();

@@ -42,14 +42,18 @@ public final class Scenario implements AutoCloseable {
 
     /// Restarts the nodes as this release, and waits for its cluster version.
     public void upgrade() {
-        Cluster.NODES.forEach(node -> cluster.restartAs(node, VersionRange.SUPPORTED));
+        upgradeTo(VersionRange.SUPPORTED);
+    }
+
+    public void upgradeTo(VersionRange release) {
+        Cluster.NODES.forEach(node -> cluster.restartAs(node, release));
         BooleanSupplier isUpgraded =
                 () ->
                         cluster.isOpen()
                                 && Cluster.NODES.stream()
                                         .allMatch(node ->
                                                 cluster.node(node).env().clusterVersion()
-                                                        == VersionRange.SUPPORTED.newest());
+                                                        == release.newest());
         assertThat(world.runUntil(isUpgraded, Duration.ofMinutes(1))).isTrue();
     }
 

@@ -1,0 +1,283 @@
+package io.quorate.sql.ddl.legacy;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.api.Session;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.lock.ClusterLocks;
+import io.quorate.sql.lock.model.LockListing;
+import io.quorate.sql.lock.model.LockTag;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs [PartitionUpgrade] on the tables of all databases, one at a time, on the node that hosts the table locks. The catalog
+/// is its only durable state, so after a crash any node goes on.
+///
+/// An attempt keeps the table's writers out, so it yields to the application. It does not begin beside an old transaction,
+/// never causes a deadlock error, and is cancelled once it has made another session wait for [#STALL_NANOS_MAX].
+public final class BackgroundUpgrade {
+    private static final Logger log = LoggerFactory.getLogger(BackgroundUpgrade.class);
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final long STALL_NANOS_MAX = 2 * SECOND_NANOS;
+    private static final long WATCH_NANOS = SECOND_NANOS / 4;
+    private static final long PAUSE_NANOS_MIN = 3 * SECOND_NANOS;
+    private static final long PAUSE_NANOS_MAX = 3_600 * SECOND_NANOS;
+
+    /// A table that is only busy is reported after this time.
+    private static final long REPORT_NANOS = 60 * SECOND_NANOS;
+
+    private static final long OLD_TRANSACTION_MICROS = 1_000_000;
+
+    /// The free space to demand per stored byte. The sort files and the Raft log of the copy are larger than the table.
+    private static final int SPACE_FACTOR = 10;
+
+    /// The SQLSTATEs of lost connections, outdated logins, conflicts, lock timeouts and cancels begin with these.
+    private static final List<String> TRANSIENT = List.of("08", "28", "40", "55P03", "57");
+
+    private final Env env;
+    private final SchemaManager schemas;
+    private final ClusterLocks locks;
+    private final StatisticsKeeper statistics;
+    private final Sessions sessions;
+
+    /// By oid. Owned by the attempt while one runs, and otherwise by the caller of [#look].
+    private final Map<Long, Pending> pending = new TreeMap<>();
+
+    private long seenVersion = -1;
+    private volatile boolean isRunning;
+
+    /// What the upgrade needs of the SQL engine.
+    public interface Sessions {
+        /// The age of the oldest open transaction of a database; 0 if it has none.
+        long oldestTransactionMicros(long database);
+
+        /// The size of a table with its indexes; null if a region does not answer.
+        @Nullable Long bytesOf(TableDescriptor table, Schema schema);
+
+        /// Commits a schema change in a new session that has a short `lock_timeout`.
+        ///
+        /// @param opened is given the session first
+        void changeSchema(
+                RoleDescriptor role,
+                long database,
+                Consumer<Session> opened,
+                Consumer<DdlSession> change);
+    }
+
+    /// The schedule of one version of a table.
+    private static final class Pending {
+        final TableDescriptor table;
+        final long sinceNanos;
+        long dueNanos;
+        long pauseNanos = PAUSE_NANOS_MIN;
+        @Nullable String reported;
+
+        Pending(TableDescriptor table, long nowNanos) {
+            this.table = table;
+            sinceNanos = nowNanos;
+            dueNanos = nowNanos + pauseNanos;
+        }
+    }
+
+    public BackgroundUpgrade(
+            SchemaManager schemas,
+            ClusterLocks locks,
+            StatisticsKeeper statistics,
+            Sessions sessions) {
+        this.env = schemas.env();
+        this.schemas = schemas;
+        this.locks = locks;
+        this.statistics = statistics;
+        this.sessions = sessions;
+    }
+
+    /// Starts an attempt on the table that has been due longest, unless one runs. Does not wait.
+    public void look(Catalog catalog) {
+        if (isRunning
+                || !ClusterFeature.AUTOMATIC_PARTITION_UPGRADE.isActive(env)
+                || !locks.isHost()) {
+            return;
+        }
+        long now = env.clock().nanos();
+        if (catalog.version() != seenVersion) {
+            seenVersion = catalog.version();
+            pending.values().removeIf(each -> !isCurrent(each.table, catalog));
+            for (TableDescriptor table : catalog.tables()) {
+                if (table.partitioning() != null) {
+                    pending.putIfAbsent(table.oid(), new Pending(table, now));
+                }
+            }
+        }
+        pending.values().stream()
+                .filter(each -> each.dueNanos - now <= 0)
+                .min(Comparator.comparingLong(each -> each.dueNanos - now))
+                .ifPresent(next -> start(next, catalog));
+    }
+
+    private static boolean isCurrent(TableDescriptor table, Catalog catalog) {
+        TableDescriptor now = catalog.table(table.oid());
+        return now != null && now.version() == table.version();
+    }
+
+    private void start(Pending next, Catalog catalog) {
+        Schema schema = catalog.schema(catalog.databaseOfTable(next.table.oid(), Catalog.SHARED));
+        isRunning = true;
+        env.tasks()
+                .start(
+                        "partition-upgrade",
+                        () -> {
+                            try {
+                                if (!env.tasks()
+                                        .attempt(
+                                                "partition-upgrade", () -> attempt(next, schema))) {
+                                    next.pauseNanos = PAUSE_NANOS_MAX;
+                                    report(next, schema, "an internal error, see the log");
+                                }
+                            } finally {
+                                next.dueNanos = env.clock().nanos() + next.pauseNanos;
+                                isRunning = false;
+                            }
+                        });
+    }
+
+    private void attempt(Pending next, Schema schema) {
+        long began = env.clock().nanos();
+        try {
+            // It may hold the table, or have a snapshot from which it could not write there
+            // afterwards.
+            if (sessions.oldestTransactionMicros(schema.databaseOid()) < OLD_TRANSACTION_MICROS) {
+                requireSpace(next.table, schema);
+                convert(next.table, schema);
+                return;
+            }
+        } catch (QuorateException error) {
+            String state = error.code().sqlState();
+            log.info(
+                    "partitions are not upgraded table={} sqlstate={} reason=\"{}\"",
+                    next.table.name(),
+                    state,
+                    error.message());
+            if (TRANSIENT.stream().noneMatch(state::startsWith)) {
+                next.pauseNanos = PAUSE_NANOS_MAX;
+                // The message may quote a row, which an event must not.
+                report(next, schema, "SQLSTATE " + state);
+                return;
+            }
+            next.pauseNanos =
+                    Math.min(PAUSE_NANOS_MAX, 2 * (next.pauseNanos + env.clock().nanos() - began));
+        }
+        if (env.clock().nanos() - next.sinceNanos >= REPORT_NANOS) {
+            report(next, schema, "the table or its database is busy");
+        }
+    }
+
+    private void requireSpace(TableDescriptor table, Schema schema) {
+        Long bytes = sessions.bytesOf(table, schema);
+        if (bytes == null) {
+            throw new QuorateException(
+                    ErrorCode.CANNOT_CONNECT_NOW, "a region of the table does not answer");
+        }
+        if (bytes > env.disk().freeBytes() / SPACE_FACTOR) {
+            throw new QuorateException(
+                    ErrorCode.DISK_FULL, "a copy of the table might fill the disk");
+        }
+    }
+
+    /// Runs as the table's owner, because a partition key may call a user's function.
+    private void convert(TableDescriptor table, Schema schema) {
+        RoleDescriptor owner =
+                Check.present(
+                        RoleDirectory.find(schema, Acls.owner(schema, table.oid())),
+                        "an owner is a role");
+        Promise<Boolean> ended = new Promise<>();
+        try {
+            sessions.changeSchema(
+                    owner,
+                    schema.databaseOid(),
+                    session ->
+                            env.tasks()
+                                    .start("partition-upgrade-watch", () -> watch(session, ended)),
+                    session -> PartitionUpgrade.runUnattended(table.oid(), session));
+        } finally {
+            ended.complete(true);
+        }
+        Catalog after = schemas.catalog();
+        for (TablePart part : TablePart.of(table)) {
+            TableDescriptor partition = after.table(part.oid());
+            if (partition != null && partition.statistics() != null) {
+                statistics.changed(part.oid(), (long) partition.statistics().rows());
+            }
+        }
+        if (after.table(table.oid()) != null) {
+            Events.info(env, "upgrade", describe(table, schema) + " have their own storage now");
+        }
+    }
+
+    /// Cancels the session when the node stops, or some time after the first other session has waited for it.
+    private void watch(Session session, Promise<Boolean> ended) {
+        while (!schemas.isStopped() && !blocksAnother(session.processId())) {
+            if (ended.await(env, WATCH_NANOS) != null) {
+                return;
+            }
+        }
+        long graceNanos = schemas.isStopped() ? 0 : STALL_NANOS_MAX - WATCH_NANOS;
+        for (long nanos = graceNanos; ended.await(env, nanos) == null; nanos = WATCH_NANOS) {
+            session.cancel();
+        }
+    }
+
+    private boolean blocksAnother(int processId) {
+        List<LockListing.Lock> all = locks.list().locks();
+        Set<LockTag> own =
+                all.stream()
+                        .filter(lock -> lock.session() == processId)
+                        .map(LockListing.Lock::tag)
+                        .collect(Collectors.toSet());
+        return all.stream()
+                .anyMatch(lock ->
+                        !lock.isGranted()
+                                && own.contains(lock.tag())
+                                && locks.blockingSessions(lock.session()).contains(processId));
+    }
+
+    private void report(Pending failed, Schema schema, String reason) {
+        if (!reason.equals(failed.reported)) {
+            failed.reported = reason;
+            Events.warning(
+                    env,
+                    "upgrade",
+                    "%s still share its storage (%s); run %s there"
+                            .formatted(
+                                    describe(failed.table, schema),
+                                    reason,
+                                    PartitionUpgrade.COMMAND));
+        }
+    }
+
+    private static String describe(TableDescriptor table, Schema schema) {
+        return "the partitions of table \"%s.%s\" in database \"%s\""
+                .formatted(table.schema(), table.name(), schema.database().name());
+    }
+}
