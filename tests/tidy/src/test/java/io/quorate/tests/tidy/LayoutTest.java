@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,12 +15,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// Which part of the code may know which other part.
 class LayoutTest {
     private static final String OWN = "io.quorate.";
+    private static final Pattern PACKAGE = Pattern.compile("\\bpackage (io\\.quorate[\\w.]*);");
+    private static final Pattern OWN_IMPORT =
+            Pattern.compile("\nimport (?:static )?(io\\.quorate(?:\\.[a-z]\\w*)+)");
 
     /// Third-party packages and the only packages of ours that may use them.
     private static final Map<String, List<String>> THIRD_PARTY =
@@ -104,7 +109,7 @@ class LayoutTest {
 
     @Test
     void noPackageIsInACycle() {
-        Map<String, Set<String>> uses = new TreeMap<>();
+        Map<String, Set<String>> uses = importedPackages();
         forEachOwnDependency((from, to) -> {
             if (!from.getPackageName().equals(to.getPackageName())) {
                 uses.computeIfAbsent(from.getPackageName(), _ -> new TreeSet<>())
@@ -118,6 +123,24 @@ class LayoutTest {
             }
         }
         assertThat(cyclic).isEmpty();
+    }
+
+    /// The packages that each production package imports. Class files lack the imports that serve only comments or
+    /// inlined constants, and those that an inherited member shadows.
+    private static Map<String, Set<String>> importedPackages() {
+        Map<String, Set<String>> imported = new TreeMap<>();
+        for (Path file : Code.sources()) {
+            if (!file.toString().contains("/src/main/java/io/quorate/")) {
+                continue;
+            }
+            String source = Code.read(file);
+            String from = PACKAGE.matcher(source).results().findFirst().orElseThrow().group(1);
+            Set<String> targets = imported.computeIfAbsent(from, _ -> new TreeSet<>());
+            OWN_IMPORT.matcher(source).results().forEach(match -> targets.add(match.group(1)));
+            targets.remove(from);
+        }
+        assertThat(imported.get(OWN + "sql.parse")).contains(OWN + "sql.parse.ast");
+        return imported;
     }
 
     @Test
