@@ -176,6 +176,15 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public Runnable restartPoint() {
+        int mark = buffer.mark();
+        return () -> {
+            statementMark = mark;
+            restartStatement();
+        };
+    }
+
+    @Override
     public void runRestartable(int attempt, Runnable statement) {
         StatementRuns runs = locks.runs();
         BooleanSupplier isValid = isPlanValid;

@@ -38,6 +38,14 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
     public void setPlanCheck(BooleanSupplier isValid) {}
 
     @Override
+    public Runnable restartPoint() {
+        if (hasWrites()) {
+            beginStatement();
+        }
+        return this::restartStatement;
+    }
+
+    @Override
     public void checkInserts() {}
 
     @Override

@@ -93,6 +93,10 @@ public interface InternalTransaction extends Transaction {
     /// snapshot of the statement must pass the check, which reads at that snapshot.
     void setPlanCheck(BooleanSupplier isValid);
 
+    /// Marks the writes before a statement begins. The result acts as [#restartStatement], any number of times, but never
+    /// undoes a write from before the mark, whether or not the statement has begun.
+    Runnable restartPoint();
+
     ConstraintAccess constraints();
 
     /// Throws the error of the first key that the running statement has inserted and that its snapshot shows. Takes no lock.

@@ -11,6 +11,7 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.AdaptedTransaction;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.model.TxnWorld;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The transaction refuses a write that was computed from an outdated version, however careless its caller is.
 class WriteChecksTest {
@@ -97,6 +99,26 @@ class WriteChecksTest {
                                         assertThat(transaction.lockNewest(ROW)).isEqualTo(key("1"));
                                         transaction.get(key("other"));
                                     }));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestartKeepsTheWritesOfThePreviousStatement(boolean isAdapted) {
+        inStatement(own -> {
+            InternalTransaction transaction = isAdapted ? new AdaptedTransaction(own) {} : own;
+            transaction.put(ROW, key("previous"));
+            transaction.endStatement();
+            Runnable restart = transaction.restartPoint();
+
+            // The first attempt fails before it begins its statement.
+            restart.run();
+            assertThat(transaction.get(ROW)).isEqualTo(key("previous"));
+
+            transaction.beginStatement();
+            transaction.put(ROW, key("undone"));
+            restart.run();
+            assertThat(transaction.get(ROW)).isEqualTo(key("previous"));
         });
     }
 

@@ -39,7 +39,7 @@ import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementResult;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
@@ -79,7 +79,7 @@ final class DelegateRun {
     private final NodeId node;
     private final Delegate delegate;
     private final SessionParts parts;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
     private final SessionSequences sequences;
     private final ForwardRequest request;
     private final long arrivedNanos;
@@ -127,9 +127,9 @@ final class DelegateRun {
     }
 
     ForwardReply run() {
-        transactions.delegateTo(this::begin);
+        transactions.starter().delegateTo(this::begin);
         transactions.clock().follow(request.transactionMicros(), request.statementMicros());
-        transactions.skipHiddenRowsTo(request.hiddenRows());
+        transactions.active().skipHiddenRowsTo(request.hiddenRows());
         transactions
                 .captured()
                 .setLeaf(request.scope() instanceof InLeaf ? GatewayOnly::error : null);
@@ -148,7 +148,7 @@ final class DelegateRun {
             }
             return request.scope() instanceof Whole ? commit(ending) : replyOfLeaf(ending);
         } finally {
-            transactions.rollback();
+            transactions.completion().rollback();
             parts.workspaces().closeAll();
             parts.notices().take();
             sequences.discard();
@@ -212,7 +212,7 @@ final class DelegateRun {
             }
             used.addAll(sequences.endJournal());
             sequenceState = sequences.state(schema);
-            hiddenRows = transactions.hiddenRows();
+            hiddenRows = transactions.active().hiddenRows();
             if (leaf != null) {
                 leaf.checkpoint();
             }

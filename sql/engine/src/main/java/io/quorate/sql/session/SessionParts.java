@@ -29,7 +29,7 @@ import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.ObjectNames;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ import java.util.function.Supplier;
 final class SessionParts implements AutoCloseable {
     private final SessionMemory memory;
     private final NoticeQueue notices;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
     private final SessionScope session;
     private final Cancels cancels;
     private final Workspaces workspaces;
@@ -80,7 +80,12 @@ final class SessionParts implements AutoCloseable {
         session = new SessionScope(login, settings, transactions, names);
         try {
             if (hasDefaults) {
-                transactions.newestSchema().database().settings().forEach(settings::start);
+                transactions
+                        .visibleSchema()
+                        .newestSchema()
+                        .database()
+                        .settings()
+                        .forEach(settings::start);
                 login.role().settingsIn(0).forEach(settings::start);
                 login.role().settingsIn(login.database()).forEach(settings::start);
                 // A delegate's values were authorized at its gateway.
@@ -95,7 +100,7 @@ final class SessionParts implements AutoCloseable {
         workspaces = new Workspaces(services.memory(), services.files(), settings);
         named = new NamedStatements(memory);
         cursors = new Cursors(transactions, memory, workspaces);
-        transactions.addListener(cursors);
+        transactions.completion().addListener(cursors);
         statements =
                 new RowStatements(
                         session,
@@ -134,12 +139,12 @@ final class SessionParts implements AutoCloseable {
                         session, runner, statements.planner(), memory, workspaces, cursors);
     }
 
-    private static TransactionState newTransactions(
+    private static SessionTransaction newTransactions(
             Services services, SessionLogin login, Settings settings, SessionMemory memory) {
         long database = login.database();
         int processId = login.processId();
         Client client = login.client();
-        return new TransactionState(
+        return SessionTransaction.create(
                 services.transactions(),
                 services.schemas(),
                 settings,
@@ -243,7 +248,7 @@ final class SessionParts implements AutoCloseable {
     @Override
     public void close() {
         try {
-            transactions.rollback();
+            transactions.completion().rollback();
             slots.close();
         } finally {
             release();

@@ -48,7 +48,7 @@ import io.quorate.sql.session.setting.StatementSettings;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.utility.StatementDispatcher;
 import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ public final class SqlSession
     private final Runnable onClose;
     private final SessionMemory memory;
     private final SessionParts parts;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
     private final SessionScope session;
     private final Forwarder forwarder;
     private final Activity activity;
@@ -110,7 +110,7 @@ public final class SqlSession
                         login.client(),
                         session.settings(),
                         parts.cancels(),
-                        transactions::isInRoutine);
+                        transactions.block()::isInRoutine);
         named = parts.named();
         cursors = parts.cursors();
         cachedPlans = parts.statements().cache();
@@ -123,7 +123,7 @@ public final class SqlSession
                         parts.functions().sequences(),
                         services.schemas().leases(),
                         cursors::hasAtMostOne);
-        transactions.addListener(forwarder);
+        transactions.completion().addListener(forwarder);
         dispatcher =
                 new StatementDispatcher(
                         services,
@@ -216,13 +216,13 @@ public final class SqlSession
     @Override
     public Prepared prepare(ScriptStatement statement) {
         if (statement instanceof Parsed sent) {
-            transactions.setInScript(!sent.alone());
+            transactions.block().setInScript(!sent.alone());
             activity.startTimeout();
         }
         StatementHandle handle =
                 switch (statement) {
                     case StatementHandle found -> {
-                        transactions.requireUsable();
+                        transactions.block().requireUsable();
                         yield found;
                     }
                     case Parsed parsed when parsed.alone() ->
@@ -260,7 +260,7 @@ public final class SqlSession
         activity.receives(sql);
         StatementHandle handle = cachedPlans.find(sql, parameterTypes);
         if (handle != null) {
-            transactions.requireUsable();
+            transactions.block().requireUsable();
             return handle;
         }
         activity.startTimeout();
@@ -323,7 +323,7 @@ public final class SqlSession
         @Nullable Object[] parameters = decode(current, values, binary);
         BoundPortal portal =
                 new BoundPortal(cursors, name, current, monitoredPortal(current, parameters));
-        cursors.add(portal, HeapSize.of(parameters), false, transactions.savepointCount());
+        cursors.add(portal, HeapSize.of(parameters), false, transactions.savepoints().count());
         return portal;
     }
 
@@ -420,14 +420,14 @@ public final class SqlSession
 
     @Override
     public void expectSync() {
-        transactions.expectSync();
+        transactions.block().expectSync();
     }
 
     @Override
     public void sync() {
-        transactions.endMessages();
+        transactions.block().endMessages();
         try {
-            if (!transactions.isExplicit()) {
+            if (!transactions.block().isExplicit()) {
                 activity.startTimeout();
                 runner.commit();
             }
@@ -440,12 +440,12 @@ public final class SqlSession
 
     @Override
     public void fail() {
-        transactions.endMessages();
+        transactions.block().endMessages();
         if (session.login().client().isMonitored()) {
             monitor.countError();
         }
         forwarder.dropAhead();
-        transactions.fail();
+        transactions.completion().fail();
         endStatements();
     }
 
@@ -453,7 +453,7 @@ public final class SqlSession
         parts.workspaces().endStatements();
         parts.slots().endStatements();
         forwarder.endRequest();
-        activity.rests(transactions.status());
+        activity.rests(transactions.block().status());
     }
 
     @Override
@@ -481,13 +481,13 @@ public final class SqlSession
 
     @Override
     public TransactionStatus transactionStatus() {
-        return transactions.status();
+        return transactions.block().status();
     }
 
     @Override
     public long idleTimeoutMillis() {
         StatementSettings current = session.settings().forStatements();
-        return transactions.isExplicit()
+        return transactions.block().isExplicit()
                 ? current.idleTransactionMillis()
                 : current.idleSessionMillis();
     }
@@ -514,6 +514,6 @@ public final class SqlSession
 
     @Override
     public List<Notification> takeNotifications() {
-        return transactions.isExplicit() ? List.of() : transactions.channels().take();
+        return transactions.block().isExplicit() ? List.of() : transactions.channels().take();
     }
 }

@@ -56,7 +56,8 @@ import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -91,7 +92,7 @@ final class Body implements BodyRunner {
 
     private final SessionBodies bodies;
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
     private final StatementRunner runner;
     private final @Nullable Body parent;
     private final StatementContext caller;
@@ -141,10 +142,10 @@ final class Body implements BodyRunner {
         return depth;
     }
 
-    TransactionState.Level level() {
+    TransactionBlock.Level level() {
         return kind == Kind.READING
-                ? TransactionState.Level.READING_ROUTINE
-                : TransactionState.Level.ROUTINE;
+                ? TransactionBlock.Level.READING_ROUTINE
+                : TransactionBlock.Level.ROUTINE;
     }
 
     boolean mayEndTransaction() {
@@ -317,7 +318,7 @@ final class Body implements BodyRunner {
         }
         if (simple.callsRoutine()) {
             suspendCaller();
-            transactions.forStatement(session.schema());
+            transactions.starter().forStatement(session.schema());
         }
         if (simple.mayChangeSession()) {
             bodies.noteChange();
@@ -333,7 +334,7 @@ final class Body implements BodyRunner {
 
     /// A delegate serves many sessions, so it may have read a literal such as `'now'` for another.
     private void requireFreshLiterals(BodyPlan.Bound bound) {
-        if (transactions.isDelegate() && !bound.readsAlike(session)) {
+        if (transactions.starter().isDelegate() && !bound.readsAlike(session)) {
             throw GatewayOnly.error();
         }
     }
@@ -379,12 +380,13 @@ final class Body implements BodyRunner {
     }
 
     private CallContext calls(long version) {
-        InternalTransaction transaction = transactions.current();
+        InternalTransaction transaction = transactions.active().current();
         if (calls != null && callsVersion == version && callsTransaction == transaction) {
             return calls;
         }
         Schema schema = session.schema();
-        callsTransaction = transaction == null ? transactions.forStatement(schema) : transaction;
+        callsTransaction =
+                transaction == null ? transactions.starter().forStatement(schema) : transaction;
         callsVersion = version;
         calls = caller.forExpressions(schema, callsTransaction).calls();
         return calls;
@@ -429,7 +431,7 @@ final class Body implements BodyRunner {
     }
 
     private RowStatement rowStatement(BodyPlan plan, Variables variables) {
-        transactions.refreshSchema();
+        transactions.starter().refreshSchema();
         BodyPlan.Bound first = bind(plan, session.schema(), variables);
         @Nullable Object[] values = first.parameters(variables);
         return new RowStatement(
@@ -444,7 +446,8 @@ final class Body implements BodyRunner {
                                     session.settings().forStatements().planCacheMode(),
                                     values);
                     requireFreshLiterals(bound);
-                    if (transactions.isDelegate() && !compiled.forwardability().isSuited()) {
+                    if (transactions.starter().isDelegate()
+                            && !compiled.forwardability().isSuited()) {
                         throw GatewayOnly.error();
                     }
                     if (compiled.physical().writes()) {
@@ -461,7 +464,7 @@ final class Body implements BodyRunner {
         if (kind == Kind.READING) {
             throw BodyRules.notInReadingFunction(command.get());
         }
-        if (transactions.readsPast()) {
+        if (transactions.active().readsPast()) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute " + command.get() + " in a query that reads the past");
@@ -736,32 +739,32 @@ final class Body implements BodyRunner {
             Runnable work, Predicate<QuorateException> isHandled) {
         Cancellation.step();
         suspendCaller();
-        int index = transactions.savepointCount();
-        InternalTransaction before = transactions.current();
+        int index = transactions.savepoints().count();
+        InternalTransaction before = transactions.active().current();
         int earlier = before == null ? 0 : before.savepointCount();
         int enclosing = subtransactions;
         // No client can name it.
-        transactions.savepoint("");
+        transactions.savepoints().add("");
         subtransactions++;
         try {
             work.run();
             return null;
         } catch (QuorateException error) {
-            if (!BodyRules.mayHandle(error, transactions) || !isHandled.test(error)) {
+            if (!BodyRules.mayHandle(error, session.transactions()) || !isHandled.test(error)) {
                 throw error;
             }
-            if (transactions.isDelegate()) {
+            if (transactions.starter().isDelegate()) {
                 // The error may be the delegate's own, and a leaf must not release its root's
                 // locks.
                 throw GatewayOnly.error();
             }
             Cancellation.check();
-            transactions.rollbackTo(index);
+            transactions.savepoints().rollbackTo(index);
             return error;
         } finally {
             subtransactions = enclosing;
-            transactions.release(index);
-            InternalTransaction open = transactions.current();
+            transactions.savepoints().release(index);
+            InternalTransaction open = transactions.active().current();
             if (open != null) {
                 open.keepSavepoints(earlier);
             }
@@ -793,7 +796,7 @@ final class Body implements BodyRunner {
         if (commits) {
             runner.commit();
         } else {
-            transactions.rollback();
+            transactions.completion().rollback();
         }
         modes.forEach((name, value) ->
                 settings.set(name, value, true, Settings.Phase.BEFORE_FIRST_QUERY));

@@ -8,8 +8,9 @@ import io.quorate.sql.session.portal.DeclaredCursor;
 import io.quorate.sql.session.portal.NamedPortal;
 import io.quorate.sql.session.portal.QueryPortal;
 import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.transaction.Savepoints;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionListener;
-import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.session.transaction.UndoLog;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// What routines do to the session's cursors, and how a statement that runs again takes it back.
 final class BodyCursors implements TransactionListener {
     private final Cursors cursors;
-    private final TransactionState transactions;
+    private final Savepoints savepoints;
 
     /// The open cursors that routines have used in this transaction.
     private final Map<String, Use> uses = new TreeMap<>();
@@ -32,11 +33,11 @@ final class BodyCursors implements TransactionListener {
     /// @param opened 0 if no routine opened it
     private record Use(long opened, long moved) {}
 
-    BodyCursors(Cursors cursors, TransactionState transactions) {
+    BodyCursors(Cursors cursors, SessionTransaction transactions) {
         this.cursors = cursors;
-        this.transactions = transactions;
+        savepoints = transactions.savepoints();
         transactions.undo().register(Set.of(UndoLog.Scope.ROW_RETRY), () -> serial, this::restore);
-        transactions.addListener(this);
+        transactions.completion().addListener(this);
     }
 
     /// @param name null for a new one
@@ -60,7 +61,7 @@ final class BodyCursors implements TransactionListener {
             cursor.close();
             throw failure;
         }
-        cursors.add(cursor, 0, false, transactions.savepointCount());
+        cursors.add(cursor, 0, false, savepoints.count());
         uses.put(chosen, new Use(++serial, 0));
         return chosen;
     }

@@ -11,7 +11,7 @@ import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.plan.PhysicalPlan;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.txn.api.Isolation;
 import java.util.Locale;
 import java.util.Set;
@@ -88,13 +88,14 @@ final class BodyRules {
 
     /// False for what does not come from the routine's own work. Handling it would hide a restart or a failure of the
     /// cluster as an error of the application.
-    static boolean mayHandle(QuorateException error, TransactionState transactions) {
+    static boolean mayHandle(QuorateException error, SessionTransaction transactions) {
         return switch (error.code()) {
             case NEWER_ROW -> false;
             // At READ COMMITTED it means a lost lock or a schema change. A statement that stands
             // alone runs again.
             case SERIALIZATION_FAILURE ->
-                    transactions.isolation() != Isolation.READ_COMMITTED && !transactions.isAlone();
+                    transactions.active().isolation() != Isolation.READ_COMMITTED
+                            && !transactions.block().isAlone();
             default -> !UNHANDLED_CLASSES.contains(error.code().sqlState().substring(0, 2));
         };
     }

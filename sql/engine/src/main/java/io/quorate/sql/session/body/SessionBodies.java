@@ -16,7 +16,8 @@ import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionBlock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -90,10 +91,12 @@ public final class SessionBodies implements Bodies {
 
     @Override
     public BodyRunner enterProcedure(StatementContext caller, boolean mayEndTransaction) {
-        TransactionState transactions = session.transactions();
+        SessionTransaction transactions = session.transactions();
         transactions.clock().beginStatement();
         boolean isFree =
-                innermost == null ? !transactions.isInBlock() : innermost.mayEndTransaction();
+                innermost == null
+                        ? !transactions.block().isInBlock()
+                        : innermost.mayEndTransaction();
         return enter(
                 caller,
                 mayEndTransaction && isFree ? Body.Kind.PROCEDURE : Body.Kind.ATOMIC_PROCEDURE);
@@ -121,7 +124,8 @@ public final class SessionBodies implements Bodies {
     void resume(@Nullable Body body) {
         innermost = body;
         session.transactions()
-                .setLevel(body == null ? TransactionState.Level.CLIENT : body.level());
+                .block()
+                .setLevel(body == null ? TransactionBlock.Level.CLIENT : body.level());
         mayHaveChanged = true;
     }
 

@@ -20,6 +20,7 @@ import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeBinary;
@@ -110,7 +111,7 @@ final class CopyIn implements CopyInSink {
         insert = new RepeatedInsert(plan, session.transactions().deferred());
         values = new Object[columns.size()];
         context = begin(statement, values);
-        load = session.transactions().allowsLoadInto(table) ? newLoad() : null;
+        load = mayLoad(session.transactions(), table) ? newLoad() : null;
         decoder =
                 options.binary()
                         ? new BinaryCopyDecoder(columns.size(), this::binaryRow)
@@ -122,12 +123,20 @@ final class CopyIn implements CopyInSink {
         return statement.execution(values);
     }
 
+    /// A rollback to a savepoint could not take back the rows of a bulk load.
+    private static boolean mayLoad(SessionTransaction transactions, TableDescriptor table) {
+        return transactions.savepoints().count() == 0
+                && !transactions.block().isInRoutine()
+                && transactions.active().allowsLoadInto(table);
+    }
+
     private TableLoad newLoad() {
         List<IndexDescriptor> indexes =
                 table.secondary().stream()
                         .filter(index -> index.state() != IndexDescriptor.State.DELETE_ONLY)
                         .toList();
         return session.transactions()
+                .starter()
                 .changes()
                 .newLoad(new TableRows(table), indexes, context.workspace(), this::duplicate);
     }

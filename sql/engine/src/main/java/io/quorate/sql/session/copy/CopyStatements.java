@@ -35,7 +35,8 @@ import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.TransactionBlock;
+import io.quorate.sql.session.transaction.VisibleSchema;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 /// or of a query, it runs a SELECT.
 public final class CopyStatements {
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final TransactionBlock block;
+    private final VisibleSchema visibleSchema;
     private final StatementPlanner planner;
     private final StatementRunner runner;
 
@@ -52,7 +54,8 @@ public final class CopyStatements {
         this.session = session;
         this.planner = planner;
         this.runner = runner;
-        transactions = session.transactions();
+        block = session.transactions().block();
+        visibleSchema = session.transactions().visibleSchema();
     }
 
     public Portal.Outcome run(UtilityStatement.Copy copy, StatementContext context) {
@@ -71,7 +74,7 @@ public final class CopyStatements {
             throw new QuorateException(
                     ErrorCode.SYNTAX_ERROR, "COPY query is only allowed with COPY TO");
         }
-        boolean standsAlone = transactions.takeStandsAlone();
+        boolean standsAlone = block.takeStandsAlone();
         RowStatement insert =
                 RowStatement.of(schema -> planInsert(targetOf(source, schema), options, schema));
         StatementContext context = runner.admitChild(parent, insert, standsAlone);
@@ -104,7 +107,7 @@ public final class CopyStatements {
     }
 
     private CopyIn.Target targetOf(UtilityStatement.CopySource.Table source, Schema bound) {
-        return transactions.resolve(
+        return visibleSchema.resolve(
                 bound,
                 schema -> {
                     Relation named = relation(source.name(), schema);
@@ -122,7 +125,7 @@ public final class CopyStatements {
                             "COPY FROM not supported with row-level security")
                     .withHint("Use INSERT statements instead.");
         }
-        transactions.requireWritable(plan.physical(), "COPY FROM");
+        visibleSchema.requireWritable(plan.physical(), "COPY FROM");
         return plan;
     }
 
@@ -133,7 +136,7 @@ public final class CopyStatements {
         }
         RowStatement query = RowStatement.of(schema -> planQuery(copy.source(), options, schema));
         RowSource rows =
-                query.planFor(transactions.schema()).physical().writes()
+                query.planFor(session.schema()).physical().writes()
                         ? change(query, parent)
                         : read(query, parent);
         CompiledPlan plan = Check.present(query.lastPlan(), "it has been planned");
@@ -143,7 +146,7 @@ public final class CopyStatements {
     /// Runs a statement that writes or locks to its end before a row is sent, because a conflict makes it run again.
     private RowSource change(RowStatement statement, StatementContext parent) {
         // It must not commit before its rows are sent, which may fail.
-        boolean _ = transactions.takeStandsAlone();
+        boolean _ = block.takeStandsAlone();
         HeldRows rows = parent.workspace().holdRows();
         try (StatementResult result = runner.run(statement, false, Forwarding.NONE)) {
             result.fetch(0, rows::add);
@@ -174,7 +177,7 @@ public final class CopyStatements {
                 switch (source) {
                     case UtilityStatement.CopySource.Rows rows -> rows.statement();
                     case UtilityStatement.CopySource.Table table ->
-                            transactions.resolve(schema, seen -> selectOf(table, seen));
+                            visibleSchema.resolve(schema, seen -> selectOf(table, seen));
                 };
         CompiledPlan plan = planner.plan(query, schema, DeclaredParameters.NONE);
         options.requireColumns(
@@ -183,7 +186,7 @@ public final class CopyStatements {
                         source instanceof UtilityStatement.CopySource.Table table
                                 && relation(table.name(), schema).columns().stream()
                                         .anyMatch(column -> column.name().equals(name)));
-        transactions.requireWritable(plan.physical(), plan.physical().kind().name());
+        visibleSchema.requireWritable(plan.physical(), plan.physical().kind().name());
         return plan;
     }
 

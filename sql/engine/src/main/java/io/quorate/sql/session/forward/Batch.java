@@ -9,7 +9,7 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +23,7 @@ final class Batch {
     private static final int BYTES_MAX = 512 << 10;
 
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
     private final StatementPlanner planner;
     private final Schema schema;
     private final List<Candidate> statements = new ArrayList<>(1);
@@ -52,12 +52,12 @@ final class Batch {
     /// Null if it has to run on the gateway. Throws if the session may not run it.
     @Nullable Candidate check(Invocation invocation, CompiledPlan plan) {
         PhysicalPlan physical = planner.authorize(plan).physical();
-        transactions.requireWritable(physical, physical.kind().name());
+        transactions.visibleSchema().requireWritable(physical, physical.kind().name());
 
         NestedTables nested = plan.forwardability().nested();
         if (!plan.reads().holdWithoutTemporary(schema)
                 || (nested.ranStatements() && schema.temporaryNamespace() != null)
-                || (nested.writes() && transactions.isReadOnly())) {
+                || (nested.writes() && transactions.active().isReadOnly())) {
             return null;
         }
         return (physical.writes() || nested.writes())
@@ -74,7 +74,7 @@ final class Batch {
         Mark mark = new Mark(transactions.locks().mark(), transactions.guard().markWritten());
         boolean isAdmitted = false;
         try {
-            transactions.forLeaves(schema);
+            transactions.starter().forLeaves(schema);
             isAdmitted =
                     bytes <= BYTES_MAX
                             && !statement.plan().locks().hasOnDemandMembers()

@@ -17,6 +17,8 @@ import io.quorate.sql.exec.Forwardability;
 import io.quorate.sql.exec.GatewayRuns;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.Pipeline.Upcoming;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.PlanReport;
@@ -31,8 +33,10 @@ import io.quorate.sql.session.runner.ForwardedResult;
 import io.quorate.sql.session.runner.Forwarding;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.TransactionListener;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -72,7 +76,11 @@ public final class Forwarder implements TransactionListener {
 
     private final ForwardingNode node;
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final ActiveTransaction active;
+    private final TransactionBlock block;
+    private final TransactionStarter starter;
+    private final SessionLocks locks;
+    private final SessionChannels channels;
     private final RowStatements statements;
     private final SessionSequences sequences;
     private final SchemaLeases leases;
@@ -118,7 +126,11 @@ public final class Forwarder implements TransactionListener {
 
         this.hasOnePortal = hasOnePortal;
         session = statements.session();
-        transactions = session.transactions();
+        active = session.transactions().active();
+        block = session.transactions().block();
+        starter = session.transactions().starter();
+        locks = session.transactions().locks();
+        channels = session.transactions().channels();
         requests = new Requests(session);
         wholes = new WholeForwarder(node, session, sequences, requests);
         leaves = new LeafForwarder(node, session, sequences, leases, requests);
@@ -152,7 +164,7 @@ public final class Forwarder implements TransactionListener {
             Schema schema,
             boolean standsAlone,
             PlanReport.@Nullable Format explain) {
-        if (transactions.isInRoutine()) {
+        if (block.isInRoutine()) {
             return null;
         }
         endMeasurement();
@@ -187,7 +199,7 @@ public final class Forwarder implements TransactionListener {
                         ? !leader.equals(node.env().node())
                         : location instanceof Scattered && looksAhead;
         if (!isWorthTrying
-                || !transactions.mayForward(schema)
+                || !starter.mayForward(schema)
                 || !requests.canDescribeSession()
                 || !node.env().allows(Shortcut.FORWARD)) {
             return null;
@@ -234,10 +246,10 @@ public final class Forwarder implements TransactionListener {
         if (plan.forwardability().nested().ranStatements()) {
             return false;
         }
-        InternalTransaction open = transactions.current();
+        InternalTransaction open = active.current();
         boolean hasStarted = open != null && open.startedAt() != null;
         if (plan.isPointQuery() && !plan.physical().writes()) {
-            return transactions.mayReadNewest() ? leases.wasConfirmedLately() : hasStarted;
+            return starter.mayReadNewest() ? leases.wasConfirmedLately() : hasStarted;
         }
         if (!hasStarted || !plan.gatewayRuns().claim()) {
             return false;
@@ -265,8 +277,8 @@ public final class Forwarder implements TransactionListener {
             PlanReport.@Nullable Format explain) {
         // Queued notifications commit with the statement, and only within the lease of advisory
         // locks.
-        return transactions.channels().mark() == 0
-                        && !transactions.locks().holdsAdvisoryLocks()
+        return channels.mark() == 0
+                        && !locks.holdsAdvisoryLocks()
                         && node.env().allows(Shortcut.FORWARD_COMMIT)
                 ? wholes.run(statement, leader, schema, explain)
                 : null;
@@ -300,8 +312,7 @@ public final class Forwarder implements TransactionListener {
             Schema schema) {
         // The first locks choose the primary key, and the first run of a plan shows which sequences
         // it draws from.
-        boolean mayWrite =
-                node.leaves().hasPrimary(transactions.forLeaves(schema)) && lastPlan != null;
+        boolean mayWrite = node.leaves().hasPrimary(starter.forLeaves(schema)) && lastPlan != null;
         Predicate<CompiledPlan> isWanted =
                 each ->
                         (mayWrite || !each.physical().writes())

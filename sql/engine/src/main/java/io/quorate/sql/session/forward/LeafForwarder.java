@@ -12,6 +12,8 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.SequenceCache.Values;
@@ -21,7 +23,8 @@ import io.quorate.sql.session.runner.ForwardedResult;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Fork;
@@ -44,7 +47,10 @@ final class LeafForwarder {
 
     private final ForwardingNode node;
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final ActiveTransaction active;
+    private final TransactionStarter starter;
+    private final DeferredChecks deferred;
+    private final CapturedChanges captured;
     private final SessionSequences sequences;
     private final SchemaLeases leases;
     private final Requests requests;
@@ -60,22 +66,25 @@ final class LeafForwarder {
         this.sequences = sequences;
         this.leases = leases;
         this.requests = requests;
-        transactions = session.transactions();
+        active = session.transactions().active();
+        starter = session.transactions().starter();
+        deferred = session.transactions().deferred();
+        captured = session.transactions().captured();
     }
 
     /// One after the other, in one leaf on the node that leads their tables.
     List<ForwardedResult> runOn(
             NodeId target, Batch batch, Schema schema, PlanReport.@Nullable Format explain) {
         List<Candidate> statements = batch.statements();
-        InternalTransaction root = transactions.forLeaves(schema);
+        InternalTransaction root = starter.forLeaves(schema);
         try (Fork fork = node.leaves().fork(root, rangesOf(statements, schema), false)) {
             ForwardRequest request =
                     requests.of(
                             schema,
-                            new InLeaf(fork.seed(), false, !transactions.deferred().isEmpty()),
+                            new InLeaf(fork.seed(), false, !deferred.isEmpty()),
                             statements,
                             sequences.state(schema),
-                            transactions.hiddenRows(),
+                            active.hiddenRows(),
                             explain);
             CompiledPlan first = statements.getFirst().plan();
             List<TableDescriptor> tables = statements.getFirst().tables();
@@ -97,9 +106,7 @@ final class LeafForwarder {
                 return List.of();
             }
             sequences.continueFrom(reply.sequences(), schema);
-            if (first.isPointQuery()
-                    && !first.physical().writes()
-                    && transactions.mayReadNewest()) {
+            if (first.isPointQuery() && !first.physical().writes() && starter.mayReadNewest()) {
                 leases.confirmWith(reply.timestamp(), askedNanos);
             }
             List<ForwardedResult> results = new ArrayList<>(reply.results().size());
@@ -146,10 +153,7 @@ final class LeafForwarder {
         List<ForwardedResult> results = new ArrayList<>();
         try (Fork fork =
                 node.leaves()
-                        .fork(
-                                transactions.forStatement(schema),
-                                rangesOf(statements, schema),
-                                true)) {
+                        .fork(starter.forStatement(schema), rangesOf(statements, schema), true)) {
             // After an earlier sibling's nextval, currval would be out of date.
             SequenceState before =
                     drawn.stream().allMatch(List::isEmpty)
@@ -163,7 +167,7 @@ final class LeafForwarder {
                                 new InLeaf(fork.seed(), true, true),
                                 List.of(statements.get(i)),
                                 new SequenceState(before.current(), before.lastOid(), drawn.get(i)),
-                                transactions.hiddenRows() + i * HIDDEN_ROWS_PER_SIBLING,
+                                active.hiddenRows() + i * HIDDEN_ROWS_PER_SIBLING,
                                 null));
             }
             List<ForwardReply> replies = runAll(all);
@@ -227,8 +231,8 @@ final class LeafForwarder {
     }
 
     private ForwardedResult accept(Candidate statement, ForwardReply.Result result, NodeId ranOn) {
-        transactions.deferred().addEncoded(result.checks(), statement.plan().physical().root());
-        transactions.captured().addEncoded(result.changes());
+        deferred.addEncoded(result.checks(), statement.plan().physical().root());
+        captured.addEncoded(result.changes());
         return statement.resultOf(result, ranOn);
     }
 
@@ -246,8 +250,8 @@ final class LeafForwarder {
             return false;
         }
         batch.noteAdopted(reply);
-        transactions.adoptedLeaf(schema);
-        transactions.skipHiddenRowsTo(reply.hiddenRows());
+        starter.adoptedLeaf(schema);
+        active.skipHiddenRowsTo(reply.hiddenRows());
         return true;
     }
 

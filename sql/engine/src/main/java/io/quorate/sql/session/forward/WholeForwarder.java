@@ -46,7 +46,7 @@ final class WholeForwarder {
             PlanReport.@Nullable Format explain) {
         PhysicalPlan plan = statement.plan().physical();
         boolean isOptimistic =
-                session.transactions().lockMode() == LockMode.OPTIMISTIC
+                session.transactions().active().lockMode() == LockMode.OPTIMISTIC
                         || (!plan.access().locksRows()
                                 && !statement.call().nested().ranStatements()
                                 && !statement.plan().contention().claimLockingRun()

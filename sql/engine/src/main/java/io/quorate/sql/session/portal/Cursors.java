@@ -14,8 +14,11 @@ import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.service.Workspaces;
+import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.SessionClock;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.TransactionListener;
-import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.txn.api.Isolation;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +33,9 @@ public final class Cursors implements PortalOwner, TransactionListener {
     /// A portal with its operators.
     private static final int PORTAL_BYTES = 2 << 10;
 
-    private final TransactionState transactions;
+    private final ActiveTransaction active;
+    private final TransactionBlock block;
+    private final SessionClock clock;
     private final SessionMemory memory;
     private final Workspaces workspaces;
     private final Map<String, Entry> open = new TreeMap<>();
@@ -47,8 +52,10 @@ public final class Cursors implements PortalOwner, TransactionListener {
     /// @param bytes of its statement and parameters
     private record Charge(Reservation memory, long bytes) {}
 
-    public Cursors(TransactionState transactions, SessionMemory memory, Workspaces workspaces) {
-        this.transactions = transactions;
+    public Cursors(SessionTransaction transactions, SessionMemory memory, Workspaces workspaces) {
+        active = transactions.active();
+        block = transactions.block();
+        clock = transactions.clock();
         this.memory = memory;
         this.workspaces = workspaces;
     }
@@ -199,7 +206,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
         StatementHandle handle = (StatementHandle) statement;
         if (handle.hasPlan()
                 || (!handle.isEmpty() && !StatementKinds.endsFailure(handle.statement()))) {
-            transactions.requireUsable();
+            block.requireUsable();
         }
     }
 
@@ -223,7 +230,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
 
     @Override
     public long clockMicros() {
-        return transactions.clock().nowMicros();
+        return clock.nowMicros();
     }
 
     @Override
@@ -247,7 +254,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
     /// Whether the portals that survive the statement still read the same data after it.
     private boolean keepsView(StatementHandle handle) {
         if (handle.hasPlan()) {
-            return !handle.writes() && transactions.isolation() != Isolation.READ_COMMITTED;
+            return !handle.writes() && active.isolation() != Isolation.READ_COMMITTED;
         }
         Statement utility = utilityOf(handle);
         return utility == null

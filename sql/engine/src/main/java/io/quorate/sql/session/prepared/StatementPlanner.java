@@ -104,7 +104,7 @@ public final class StatementPlanner {
             Statement statement,
             DeclaredParameters declaredTypes,
             Function<Schema, CompiledPlan> planning) {
-        session.transactions().requireUsable();
+        session.transactions().block().requireUsable();
         session.refreshSchema();
         Schema schema = session.schema();
         long beganNanos = clock.nanos();
@@ -254,7 +254,7 @@ public final class StatementPlanner {
         Schema seen = session.schema();
         if (seen.version() < principal.schema().version() && !principal.isSuperuser()) {
             Principal then = Principal.of(seen, principal.oid());
-            if (session.transactions().hasChosenSnapshot()) {
+            if (session.transactions().active().hasChosenSnapshot()) {
                 plan.privileges().check(then);
             } else if (plan.privileges().wereGrantedAfterChange(then, principal.schema())) {
                 throw SchemaPin.schemaChanged();
@@ -359,7 +359,9 @@ public final class StatementPlanner {
                                     session.principal());
                     return planning(statement, () -> how.apply(binder, context));
                 };
-        return session.transactions().resolve(schema, seen -> SchemaReads.record(seen, binding));
+        return session.transactions()
+                .visibleSchema()
+                .resolve(schema, seen -> SchemaReads.record(seen, binding));
     }
 
     /// Whether a bound statement has the row-level security policies of the session's role.

@@ -17,7 +17,7 @@ import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeBinary;
@@ -84,7 +84,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
     }
 
     public Reply run(String text) {
-        session.transactions().requireUsable();
+        session.transactions().block().requireUsable();
         session.refreshSchema();
         slots.requirePrivilege();
         CommandTokens tokens = new CommandTokens(text);
@@ -135,7 +135,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
         Slot slot = slots.create(name, plugin, isTemporary);
         Timestamp at = Lsn.snapshotOf(slot.confirmed());
         if (snapshot.equals("use")) {
-            session.transactions().beginAt(at, services.schemas().catalogAt(at), false);
+            session.transactions().starter().beginAt(at, services.schemas().catalogAt(at), false);
         }
         return new Reply(
                 "CREATE_REPLICATION_SLOT",
@@ -190,17 +190,17 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
     }
 
     private void requireTransactionFor(String snapshot) {
-        TransactionState transactions = session.transactions();
+        SessionTransaction transactions = session.transactions();
         String rule = null;
-        if (snapshot.equals("export") && transactions.isExplicit()) {
+        if (snapshot.equals("export") && transactions.block().isExplicit()) {
             rule = "must not be called inside a transaction";
         } else if (snapshot.equals("use")) {
             rule =
-                    !transactions.isExplicit()
+                    !transactions.block().isExplicit()
                             ? "must be called inside a transaction"
-                            : transactions.isolation() != Isolation.REPEATABLE_READ
+                            : transactions.active().isolation() != Isolation.REPEATABLE_READ
                                     ? "must be called in REPEATABLE READ isolation mode transaction"
-                                    : transactions.hasSnapshot()
+                                    : transactions.active().hasSnapshot()
                                             ? "must be called before any query"
                                             : null;
         }
@@ -227,7 +227,7 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
         long from = tokens.position();
         List<Option> written = tokens.options();
         tokens.end();
-        if (session.transactions().isExplicit()) {
+        if (session.transactions().block().isExplicit()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
                     "START_REPLICATION cannot run inside a transaction block");

@@ -73,8 +73,9 @@ public final class SessionSlots implements AutoCloseable {
                             "output plugin \"" + plugin + "\" is not supported")
                     .withHint("Use pgoutput.");
         }
-        InternalTransaction running = session.transactions().current();
-        if ((running != null && running.hasWrites()) || session.transactions().changesSchema()) {
+        InternalTransaction running = session.transactions().active().current();
+        if ((running != null && running.hasWrites())
+                || session.transactions().active().changesSchema()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
                     "cannot create logical replication slot in transaction that has performed writes");
@@ -140,7 +141,7 @@ public final class SessionSlots implements AutoCloseable {
             release(name);
         }
         // Otherwise the next round of garbage collection does it.
-        if (!session.transactions().changesSchema()) {
+        if (!session.transactions().active().changesSchema()) {
             stopCapture(slot.database());
         }
     }
@@ -243,7 +244,7 @@ public final class SessionSlots implements AutoCloseable {
                 new RowFilters(
                         services.binder(),
                         services.planner(),
-                        () -> session.transactions().newestSchema(),
+                        () -> session.transactions().visibleSchema().newestSchema(),
                         ExecutionContext.ofPart(
                                 services.transactions().readAt(Lsn.snapshotOf(start)), workspace));
         return new Decoder(
@@ -273,7 +274,7 @@ public final class SessionSlots implements AutoCloseable {
     /// Throws if one does not exist.
     List<Publication> publications(OutputOptions options) {
         return options.publications().stream()
-                .map(session.transactions().newestSchema().replication()::require)
+                .map(session.transactions().visibleSchema().newestSchema().replication()::require)
                 .toList();
     }
 

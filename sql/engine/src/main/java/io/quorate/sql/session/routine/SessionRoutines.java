@@ -235,7 +235,8 @@ public final class SessionRoutines {
     /// AS OF SYSTEM TIME must not lend a role's privileges through a routine that no longer does.
     private long definerOf(RoutineDescriptor routine, Schema schema) {
         long owner = Acls.owner(schema, routine.oid());
-        if (session.transactions().hasChosenSnapshot() && session.transactions().readsPast()) {
+        if (session.transactions().active().hasChosenSnapshot()
+                && session.transactions().active().readsPast()) {
             Principal caller = session.principal();
             RoutineDescriptor now = caller.schema().routine(routine.oid());
             boolean isStillLent =

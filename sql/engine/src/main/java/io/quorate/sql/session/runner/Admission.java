@@ -8,8 +8,11 @@ import io.quorate.sql.exec.PlanLocks;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.SchemaGuard;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionStarter;
+import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +23,11 @@ final class Admission {
     /// How often a statement gives its locks up before it keeps them while it waits, so that it cannot starve.
     private static final int RELEASES_MAX = 8;
 
-    private final TransactionState transactions;
-    private final SessionLocks locks;
+    private final ActiveTransaction active;
+    private final VisibleSchema visibleSchema;
+    private final TransactionStarter starter;
     private final SchemaGuard guard;
+    private final SessionLocks locks;
 
     /// Gives a statement its transaction.
     interface TransactionSource {
@@ -39,8 +44,10 @@ final class Admission {
             InternalTransaction transaction,
             boolean canRestart) {}
 
-    Admission(TransactionState transactions) {
-        this.transactions = transactions;
+    Admission(SessionTransaction transactions) {
+        active = transactions.active();
+        visibleSchema = transactions.visibleSchema();
+        starter = transactions.starter();
         guard = transactions.guard();
         locks = transactions.locks();
     }
@@ -50,7 +57,7 @@ final class Admission {
         return new TransactionSource() {
             @Override
             public InternalTransaction open(Schema schema, CompiledPlan plan) {
-                return transactions.forStatement(schema);
+                return starter.forStatement(schema);
             }
 
             @Override
@@ -72,7 +79,7 @@ final class Admission {
                 transaction.setPlanCheck(() -> guard.admit(schema, plan, transaction, false));
                 return new Admitted(schema, plan, transaction, statement.canRestart());
             }
-            if (transactions.schema() == schema && guard.mustAdvance(schema, plan)) {
+            if (visibleSchema.schema() == schema && guard.mustAdvance(schema, plan)) {
                 locks.rollbackTo(mark);
                 guard.advance(transaction);
             }
@@ -90,9 +97,9 @@ final class Admission {
         int releases = 0;
         Lock first = null;
         while (true) {
-            Schema schema = transactions.schema();
+            Schema schema = visibleSchema.schema();
             CompiledPlan plan = statement.planFor(schema);
-            if (transactions.readsPast()) {
+            if (active.readsPast()) {
                 return schema;
             }
             List<Lock> named = plan.locks().named();
@@ -112,7 +119,7 @@ final class Admission {
             } else {
                 awaitReferenced(plan);
             }
-            boolean hasChanged = guard.catchUpAfter(waits) && transactions.schema() != schema;
+            boolean hasChanged = guard.catchUpAfter(waits) && visibleSchema.schema() != schema;
             if (refused == null && !hasChanged && guard.awaitWritable(plan.physical())) {
                 return schema;
             }

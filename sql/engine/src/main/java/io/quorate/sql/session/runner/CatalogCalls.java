@@ -62,7 +62,7 @@ public final class CatalogCalls {
                 yield "";
             }
             case "quorate_read_lag" ->
-                    new Interval(0, 0, session.transactions().readLagNanos() / 1_000);
+                    new Interval(0, 0, session.transactions().active().readLagNanos() / 1_000);
             default -> overCatalog(function, arguments, schema);
         };
     }
@@ -86,7 +86,7 @@ public final class CatalogCalls {
     }
 
     private String exportSnapshot(Schema schema, InternalTransaction transaction) {
-        if (session.transactions().savepointCount() > 0) {
+        if (session.transactions().savepoints().count() > 0) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
                     "cannot export a snapshot from a subtransaction");

@@ -10,8 +10,13 @@ import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.session.runner.Admission.Admitted;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionCompletion;
+import io.quorate.sql.session.transaction.TransactionStarter;
+import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
@@ -37,7 +42,11 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     private static final List<String> ROW_ERRORS = List.of("21", "22", "23", "42501", "44", "P0");
 
     private final StatementRunner runner;
-    private final TransactionState transactions;
+    private final ActiveTransaction active;
+    private final VisibleSchema visibleSchema;
+    private final TransactionStarter starter;
+    private final TransactionCompletion completion;
+    private final SessionLocks locks;
     private final RowStatement statement;
     private boolean standsAlone;
     private int failedTransactions;
@@ -52,11 +61,15 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
 
     ChangeAttempts(
             StatementRunner runner,
-            TransactionState transactions,
+            SessionTransaction transactions,
             RowStatement statement,
             boolean standsAlone) {
         this.runner = runner;
-        this.transactions = transactions;
+        active = transactions.active();
+        visibleSchema = transactions.visibleSchema();
+        starter = transactions.starter();
+        completion = transactions.completion();
+        locks = transactions.locks();
         this.statement = statement;
         this.standsAlone = standsAlone;
     }
@@ -76,7 +89,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             RowSource returned = rows.read();
             if (standsAlone) {
                 isCommitting = true;
-                transactions.commitAlone();
+                completion.commitAlone();
             }
             return new StatementResult.Change(context, returned, affectedRows, standsAlone);
         } catch (RuntimeException | Error failure) {
@@ -135,9 +148,9 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     @Override
     public boolean retryAfter(QuorateException error) {
         if (runner.takeNeedsSessionTransaction() && standsAlone) {
-            transactions.abandonAlone();
+            completion.abandonAlone();
             // Nothing conflicted, so the client expects no gap in its sequences.
-            runner.sequences().putBack(runner.sequences().endJournal(), transactions.schema());
+            runner.sequences().putBack(runner.sequences().endJournal(), visibleSchema.schema());
             standsAlone = false;
             restarts = 0;
             Check.present(statement.lastPlan(), "it has run")
@@ -145,7 +158,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                     .noteNeedsSessionTransaction();
             return true;
         }
-        InternalTransaction transaction = transactions.current();
+        InternalTransaction transaction = active.current();
         boolean isOptimistic = transaction != null && transaction.isOptimistic();
         if (error.code() == ErrorCode.NEWER_ROW
                 && !(standsAlone && (isOptimistic || isCommitting))) {
@@ -155,7 +168,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
         if (!standsAlone) {
             return false;
         }
-        transactions.abandonAlone();
+        completion.abandonAlone();
         boolean isConflict =
                 error.code() == ErrorCode.NEWER_ROW
                         || error.code() == ErrorCode.SERIALIZATION_FAILURE
@@ -169,14 +182,14 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
             plan.contention().noteConflict();
         }
         restarts = 0;
-        transactions.locks().rollbackTo(0);
+        locks.rollbackTo(0);
         return true;
     }
 
     @Override
     public InternalTransaction open(Schema schema, CompiledPlan plan) {
         if (!standsAlone || restarts > 0) {
-            return transactions.forStatement(schema);
+            return starter.forStatement(schema);
         }
         boolean isOptimistic =
                 failedTransactions < (affectedRows > 1 ? 1 : OPTIMISTIC_TRIES)
@@ -184,8 +197,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                         && !plan.contention().claimLockingRun()
                         && runner.allows(Shortcut.OPTIMISTIC_FIRST);
         InternalTransaction transaction =
-                transactions.beginAlone(
-                        isOptimistic ? LockMode.OPTIMISTIC : transactions.lockMode());
+                starter.beginAlone(isOptimistic ? LockMode.OPTIMISTIC : active.lockMode());
         // Every commit needs this timestamp. Drawn now, it also confirms the schema lease.
         transaction.readTimestamp();
         return transaction;
@@ -194,7 +206,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     @Override
     public void refused() {
         if (standsAlone && restarts == 0) {
-            transactions.abandonAlone();
+            completion.abandonAlone();
         }
     }
 }

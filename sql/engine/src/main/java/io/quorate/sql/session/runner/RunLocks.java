@@ -10,11 +10,13 @@ import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.exec.PlanLocks;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.runtime.OnDemandLocks;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.TableKeys;
+import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.SchemaGuard;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// Admits tables during a run, as [Admission] does before it: a partition with its first row, and the other table of a
 /// foreign key with its first check or action.
 final class RunLocks implements OnDemandLocks {
-    private final TransactionState transactions;
+    private final ActiveTransaction active;
+    private final SchemaGuard guard;
+    private final SessionLocks locks;
     private final Schema schema;
     private final @Nullable CompiledPlan plan;
     private final boolean canRestart;
@@ -40,11 +44,13 @@ final class RunLocks implements OnDemandLocks {
     /// @param plan null for deferred checks
     /// @param canRestart see [RowStatement#canRestart]
     RunLocks(
-            TransactionState transactions,
+            SessionTransaction transactions,
             Schema schema,
             @Nullable CompiledPlan plan,
             boolean canRestart) {
-        this.transactions = transactions;
+        active = transactions.active();
+        guard = transactions.guard();
+        locks = transactions.locks();
         this.schema = schema;
         this.plan = plan;
         this.canRestart = canRestart;
@@ -94,10 +100,10 @@ final class RunLocks implements OnDemandLocks {
         if (table.isPartitioned()) {
             tables.forEach(each -> wanted.add(new Lock(each.oid(), mode)));
         }
-        long waits = transactions.locks().waits();
+        long waits = locks.waits();
         admit(table, wanted, tables);
-        InternalTransaction running = transactions.current();
-        if (transactions.locks().waits() != waits && running != null && running.isOptimistic()) {
+        InternalTransaction running = active.current();
+        if (locks.waits() != waits && running != null && running.isOptimistic()) {
             // Its check takes no row lock, and so would miss what the table's holder has committed.
             throw outdated(table);
         }
@@ -105,8 +111,7 @@ final class RunLocks implements OnDemandLocks {
     }
 
     private void admit(TableDescriptor table, List<Lock> wanted, List<TableDescriptor> reached) {
-        SchemaGuard guard = transactions.guard();
-        long waits = transactions.locks().waits();
+        long waits = locks.waits();
         wanted.forEach(guard::lock);
         if ((guard.catchUpAfter(waits) && (plan == null || !guard.isCurrent(schema, plan)))
                 || !guard.admitOnDemand(schema, reached)) {

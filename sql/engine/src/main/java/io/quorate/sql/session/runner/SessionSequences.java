@@ -244,7 +244,8 @@ public final class SessionSequences {
     }
 
     private void requireWritable(String function, SequenceDescriptor sequence) {
-        if (session.transactions().isReadOnly() && !Schema.isTemporary(sequence.schema())) {
+        if (session.transactions().active().isReadOnly()
+                && !Schema.isTemporary(sequence.schema())) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute " + function + " in a read-only transaction");

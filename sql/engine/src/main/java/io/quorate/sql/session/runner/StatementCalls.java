@@ -22,7 +22,7 @@ import io.quorate.sql.session.locking.AdvisoryLocks;
 import io.quorate.sql.session.routine.TsVectorTrigger;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.type.SessionFormat;
@@ -50,20 +50,21 @@ record StatementCalls(
         return functions.session();
     }
 
-    private TransactionState transactions() {
+    private SessionTransaction transactions() {
         return session().transactions();
     }
 
     /// For what only the client's own session knows or may do.
     private void requireGateway() {
-        if (transactions().isDelegate()) {
+        if (transactions().starter().isDelegate()) {
             throw GatewayOnly.error();
         }
     }
 
     /// A delegate has another login than the client, and outlives it, so the only SET clause that it applies is `search_path`.
     private void requireSettingsOf(long routineOid) {
-        RoutineDescriptor routine = transactions().isDelegate() ? schema.routine(routineOid) : null;
+        RoutineDescriptor routine =
+                transactions().starter().isDelegate() ? schema.routine(routineOid) : null;
         if (routine != null) {
             for (RoutineDescriptor.Setting setting : routine.attributes().settings()) {
                 if (!setting.name().equals("search_path")) {

@@ -13,7 +13,7 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.session.service.Workspaces;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.Nesting;
 import java.util.List;
@@ -99,7 +99,7 @@ public final class StatementContext implements AutoCloseable {
                 parameters,
                 calls(),
                 functions.systemViews().apply(schema),
-                functions.session().transactions()::nextHiddenRow,
+                functions.session().transactions().active()::nextHiddenRow,
                 workspace(),
                 deferred,
                 meter,
@@ -177,8 +177,8 @@ public final class StatementContext implements AutoCloseable {
     @Override
     public void close() {
         if (hidesNestedWrites
-                && functions.session().transactions().level()
-                        != TransactionState.Level.READING_ROUTINE) {
+                && functions.session().transactions().block().level()
+                        != TransactionBlock.Level.READING_ROUTINE) {
             transaction().showNestedWrites();
         }
         workspaces.close(ownWorkspace);

@@ -23,8 +23,12 @@ import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.session.runner.Admission.Admitted;
 import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.state.NoticeQueue;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SchemaGuard;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionBlock;
+import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.sql.session.transaction.UndoLog;
+import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.InternalView;
 import java.util.List;
@@ -43,7 +47,11 @@ public final class StatementRunner {
     private static final int CHECK_TRIES = 100;
 
     private final SessionFunctions functions;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
+    private final TransactionBlock block;
+    private final VisibleSchema visibleSchema;
+    private final TransactionStarter starter;
+    private final SchemaGuard guard;
     private final Workspaces workspaces;
     private final StatisticsKeeper statistics;
     private final Stages stages;
@@ -74,6 +82,10 @@ public final class StatementRunner {
         this.stages = stages;
         this.notices = notices;
         transactions = functions.session().transactions();
+        block = transactions.block();
+        visibleSchema = transactions.visibleSchema();
+        starter = transactions.starter();
+        guard = transactions.guard();
         admission = new Admission(transactions);
         inSession = admission.inSession();
     }
@@ -85,32 +97,32 @@ public final class StatementRunner {
     /// @param inParts whether other statements may run before the last row is fetched
     public StatementResult run(RowStatement statement, boolean inParts, Forwarding forwarding) {
         Cancellation.check();
-        transactions.requireUsable();
+        block.requireUsable();
         beginLocks();
-        boolean standsAlone = transactions.takeStandsAlone();
-        transactions.refreshSchema();
+        boolean standsAlone = block.takeStandsAlone();
+        starter.refreshSchema();
         transactions.clock().beginStatement();
-        ForwardedResult forwarded = forwarding.run(transactions.schema(), standsAlone);
+        ForwardedResult forwarded = forwarding.run(visibleSchema.schema(), standsAlone);
         if (forwarded != null) {
             statement.ranBy(forwarded.plan());
             changedTables = forwarded.plan().physical().changedTables();
             return forwarded;
         }
-        Schema schema = transactions.schema();
+        Schema schema = visibleSchema.schema();
         CompiledPlan plan = statement.planFor(schema);
         PhysicalPlan physical = plan.physical();
-        transactions.requireWritable(physical, physical.kind().name());
+        visibleSchema.requireWritable(physical, physical.kind().name());
         if (!physical.writes()
-                && ((standsAlone && !plan.callsVolatileRoutine()) || transactions.isReadOnly())) {
-            transactions.beginStaleIfAllowed(schema);
+                && ((standsAlone && !plan.callsVolatileRoutine())
+                        || transactions.active().isReadOnly())) {
+            starter.beginStaleIfAllowed(schema);
         }
         StatementResult query = null;
         if (!inParts && plan.isPointQuery() && !physical.writes() && statement.meter() == null) {
             query = openPointQuery(statement);
         }
         if (query == null
-                && (!physical.writes()
-                        || (inParts && transactions.isInBlock() && plan.canStream()))) {
+                && (!physical.writes() || (inParts && block.isInBlock() && plan.canStream()))) {
             query = openQuery(statement, inParts);
         }
         if (query != null) {
@@ -118,7 +130,7 @@ public final class StatementRunner {
         }
         boolean commitsItself =
                 standsAlone
-                        && transactions.isFresh()
+                        && block.isFresh()
                         && !plan.contention().needsSessionTransaction()
                         // Otherwise the whole statement would run in vain before a trigger writes.
                         && !plan.triggers().likelyWrite()
@@ -147,26 +159,24 @@ public final class StatementRunner {
     /// The view of a cursor, which cannot be planned again.
     private @Nullable InternalView viewOf(Admitted admitted) {
         InternalTransaction transaction = admitted.transaction();
-        transaction.setPlanCheck(() ->
-                transactions
-                        .guard()
-                        .isStillReadable(admitted.schema(), admitted.plan(), transaction));
+        transaction.setPlanCheck(
+                () -> guard.isStillReadable(admitted.schema(), admitted.plan(), transaction));
         return transaction.view();
     }
 
     /// Begins a query of one row on that row's newest version, which spares the call of the oracle. Null if it needs a
     /// snapshot after all; nothing but its key is evaluated by then.
     private @Nullable StatementResult openPointQuery(RowStatement statement) {
-        if (!transactions.mayReadNewest() || !allows(Shortcut.POINT_READ)) {
+        if (!starter.mayReadNewest() || !allows(Shortcut.POINT_READ)) {
             return null;
         }
         Schema schema = admission.lockTables(statement);
         CompiledPlan plan = statement.planFor(schema);
-        Catalog admitted = transactions.guard().admitWithoutSnapshot(schema);
+        Catalog admitted = guard.admitWithoutSnapshot(schema);
         if (admitted == null || !plan.isPointQuery()) {
             return null;
         }
-        InternalTransaction transaction = transactions.forStatement(schema);
+        InternalTransaction transaction = starter.forStatement(schema);
         changedTables = List.of();
         StatementResult.Query query =
                 start(statement, new Admitted(schema, plan, transaction, true), null);
@@ -176,7 +186,7 @@ public final class StatementRunner {
             isRead =
                     key != null
                             && transaction.prefetchNewest(key)
-                            && transactions.guard().isStillCurrent(admitted, plan);
+                            && guard.isStillCurrent(admitted, plan);
             return isRead ? query : null;
         } finally {
             if (!isRead) {
@@ -200,12 +210,12 @@ public final class StatementRunner {
     /// Begins a statement that has no plan of its own.
     public StatementContext beginUtility() {
         beginLocks();
-        return new StatementContext(functions, workspaces, null, transactions.schema(), null);
+        return new StatementContext(functions, workspaces, null, visibleSchema.schema(), null);
     }
 
     /// Runs a DDL statement in the session's transaction, again if a concurrent change has outdated what it looked up.
     public <T> T changeSchema(Supplier<T> statement) {
-        SchemaTransaction changes = transactions.changes();
+        SchemaTransaction changes = starter.changes();
         transactions.clock().beginStatement();
         T result =
                 retrying(
@@ -234,13 +244,15 @@ public final class StatementRunner {
 
     /// Commits the session's transaction. False if it had failed, and so was rolled back.
     public boolean commit() {
-        return transactions.commit(() -> {
-            try {
-                runDeferred(true);
-            } catch (QuorateException error) {
-                throw unlessLockLost(error);
-            }
-        });
+        return transactions
+                .completion()
+                .commit(() -> {
+                    try {
+                        runDeferred(true);
+                    } catch (QuorateException error) {
+                        throw unlessLockLost(error);
+                    }
+                });
     }
 
     /// Runs the deferred checks and triggers that are due, unless they have been dropped.
@@ -257,7 +269,7 @@ public final class StatementRunner {
                         isCommit,
                         this::checkDeferred,
                         call -> {
-                            Schema schema = transactions.schema();
+                            Schema schema = visibleSchema.schema();
                             if (schema.tableWithPart(call.trigger().oid()) != null) {
                                 ((TriggerHost) child(parent, schema).calls()).fire(call);
                             }
@@ -274,8 +286,7 @@ public final class StatementRunner {
 
                     @Override
                     public Boolean run() {
-                        Schema schema = transactions.schema();
-                        // First, because a retry undoes the statement that began last.
+                        Schema schema = visibleSchema.schema();
                         StatementContext context = child(parent, schema);
                         List<ConstraintChecks.Pending> current =
                                 checks.stream()
@@ -298,7 +309,7 @@ public final class StatementRunner {
         return ErrorDetails.visibleTo(
                 functions.session().principal(),
                 unlessLockLost(error),
-                transactions.schema(),
+                visibleSchema.schema(),
                 changedTables);
     }
 
@@ -306,9 +317,9 @@ public final class StatementRunner {
     /// client then gets 40001, which it retries. After a savepoint this is left to the commit: the transaction may go on,
     /// and would check all its locks for each violation.
     private QuorateException unlessLockLost(QuorateException error) {
-        InternalTransaction open = transactions.current();
+        InternalTransaction open = transactions.active().current();
         if (error.sqlState().startsWith("23")
-                && transactions.savepointCount() == 0
+                && transactions.savepoints().count() == 0
                 && open != null) {
             try {
                 open.checkLocks();
@@ -333,13 +344,13 @@ public final class StatementRunner {
                     @Override
                     public InternalTransaction open(Schema schema, CompiledPlan plan) {
                         return plan.triggers().exist()
-                                ? transactions.forStatement(schema)
-                                : transactions.beginLoad(schema, plan.physical().changedTables());
+                                ? starter.forStatement(schema)
+                                : starter.beginLoad(schema, plan.physical().changedTables());
                     }
 
                     @Override
                     public void refused() {
-                        transactions.rollback();
+                        transactions.completion().rollback();
                     }
                 };
         return contextOf(admit(statement, loadsAlone ? ownTransaction : inSession, true), parent);
@@ -354,17 +365,17 @@ public final class StatementRunner {
     /// statement can still stand alone or choose its snapshot. If it turns out to write, it runs again in the session's.
     public void runBeforeStatement(RowStatement query, Consumer<StatementContext> work) {
         StatementContext parent = beginUtility();
-        if (transactions.isFresh()) {
+        if (block.isFresh()) {
             Admission.TransactionSource ownTransaction =
                     new Admission.TransactionSource() {
                         @Override
                         public InternalTransaction open(Schema schema, CompiledPlan plan) {
-                            return transactions.beginAlone(transactions.lockMode());
+                            return starter.beginAlone(transactions.active().lockMode());
                         }
 
                         @Override
                         public void refused() {
-                            transactions.abandonAlone();
+                            transactions.completion().abandonAlone();
                         }
                     };
             transactions.clock().beginStatement();
@@ -376,7 +387,7 @@ public final class StatementRunner {
                     throw error;
                 }
             } finally {
-                transactions.abandonAlone();
+                transactions.completion().abandonAlone();
             }
         }
         work.accept(admitChild(parent, query, false));
@@ -387,10 +398,10 @@ public final class StatementRunner {
             StatementContext parent, Function<Schema, List<TableDescriptor>> tables) {
         transactions.clock().beginStatement();
         while (true) {
-            Schema schema = transactions.schema();
+            Schema schema = visibleSchema.schema();
             List<TableDescriptor> read = tables.apply(schema);
             StatementContext context = child(parent, schema);
-            if (transactions.guard().admit(schema, read, context.transaction())) {
+            if (guard.admit(schema, read, context.transaction())) {
                 return context;
             }
             Cancellation.check();
@@ -408,7 +419,7 @@ public final class StatementRunner {
                             UndoLog.Scope.ROW_RETRY,
                             new ChangeAttempts(this, transactions, statement, false)));
         }
-        SchemaTransaction changes = transactions.changes();
+        SchemaTransaction changes = starter.changes();
         changes.blockWritesAndRowLocks(physical.changedTables());
         if (!physical.writes()) {
             // A table that changed during a wait fails the admission below.
@@ -419,23 +430,23 @@ public final class StatementRunner {
             context.suppressTriggers();
         }
         changes.admitReads(physical.access().scanned());
-        if (!plan.locks().views().isEmpty() && !transactions.guard().isCurrent(schema, plan)) {
+        if (!plan.locks().views().isEmpty() && !guard.isCurrent(schema, plan)) {
             throw changes.restart();
         }
-        transactions.guard().noteReads(schema, physical.access().scanned());
+        guard.noteReads(schema, physical.access().scanned());
         return plan.start(context.execution(NO_PARAMETERS));
     }
 
     /// A context for expressions that read no table. At READ COMMITTED the transaction moves on to a new snapshot.
     public StatementContext child(StatementContext parent, Schema schema) {
         return new StatementContext(
-                functions, workspaces, parent, schema, transactions.forStatement(schema));
+                functions, workspaces, parent, schema, starter.forStatement(schema));
     }
 
     /// Before a routine writes. If the client's statement was to commit by itself, it begins again in the session's
     /// transaction, which takes locks at once and commits schema changes and deferred checks too.
     public void requireSessionTransaction() {
-        if (transactions.isAlone()) {
+        if (block.isAlone()) {
             needsSessionTransaction = true;
             throw new QuorateException(
                     ErrorCode.NEWER_ROW, "the statement has to run in the session's transaction");
@@ -466,9 +477,9 @@ public final class StatementRunner {
 
     /// A retry of the client's statement also releases the session locks that its routines took.
     private void beginLocks() {
-        if (!transactions.isInRoutine()) {
+        if (!block.isInRoutine()) {
             transactions.locks().beginStatement();
-            transactions.guard().beginClientStatement();
+            guard.beginClientStatement();
         }
     }
 

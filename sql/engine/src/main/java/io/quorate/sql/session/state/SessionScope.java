@@ -19,7 +19,7 @@ import io.quorate.sql.session.locking.NestedTableLog;
 import io.quorate.sql.session.setting.DerivedSettings;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.textsearch.Configuration;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionScope {
     private final SessionLogin login;
     private final Settings settings;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
     private final SessionRoles roles;
     private final DerivedSettings derived;
     private final NestedTableLog nestedTables = new NestedTableLog();
@@ -46,12 +46,14 @@ public final class SessionScope {
     public SessionScope(
             SessionLogin login,
             Settings settings,
-            TransactionState transactions,
+            SessionTransaction transactions,
             BiFunction<Schema, List<String>, ObjectNames> names) {
         this.login = login;
         this.settings = settings;
         this.transactions = transactions;
-        roles = new SessionRoles(settings, transactions::newestSchema, login.role());
+        roles =
+                new SessionRoles(
+                        settings, transactions.visibleSchema()::newestSchema, login.role());
         derived = new DerivedSettings(settings, names, roles);
         settings.qualifyConfigurationsWith(name -> qualifiedConfiguration(name, names));
     }
@@ -64,7 +66,7 @@ public final class SessionScope {
         return settings;
     }
 
-    public TransactionState transactions() {
+    public SessionTransaction transactions() {
         return transactions;
     }
 
@@ -81,7 +83,7 @@ public final class SessionScope {
     }
 
     public Schema schema() {
-        return transactions.schema();
+        return transactions.visibleSchema().schema();
     }
 
     /// The schemas of `search_path` that exist.
@@ -106,7 +108,7 @@ public final class SessionScope {
 
     /// Catches up with schema changes that this node may have missed.
     public void refreshSchema() {
-        transactions.refreshSchema();
+        transactions.starter().refreshSchema();
         login.confirm();
     }
 
@@ -163,14 +165,14 @@ public final class SessionScope {
 
     /// Warns of a command whose effect ends with its own transaction.
     public void warnOutsideBlock(String command) {
-        if (!transactions.isInBlock()) {
+        if (!transactions.block().isInBlock()) {
             warn("25P01", command + " can only be used in transaction blocks");
         }
     }
 
     private String qualifiedConfiguration(
             String name, BiFunction<Schema, List<String>, ObjectNames> names) {
-        Schema schema = transactions.newestSchema();
+        Schema schema = transactions.visibleSchema().newestSchema();
         Long oid = names.apply(schema, derived.searchPath(schema)).oidOf(SqlType.REGCONFIG, name);
         TextSearchObject found =
                 oid == null

@@ -40,7 +40,7 @@ public final class SchemaGuard {
     private final SessionLocks locks;
     private final TemporaryObjects temporary;
     private final SchemaPublisher publisher;
-    private final Supplier<@Nullable SchemaTransaction> changes;
+    private final ActiveTransaction active;
     private @Nullable SchemaPin pin;
 
     /// Null unless the transaction keeps its snapshot.
@@ -57,23 +57,22 @@ public final class SchemaGuard {
     /// Whether the commit validates what the transaction reads.
     private boolean pinsReads;
 
-    /// @param changes gives the transaction's schema changes, if it has begun any
     SchemaGuard(
             SchemaManager schemas,
             SessionLocks locks,
             TemporaryObjects temporary,
             SchemaPublisher publisher,
-            Supplier<@Nullable SchemaTransaction> changes) {
+            ActiveTransaction active) {
         this.locks = locks;
         this.temporary = temporary;
         this.publisher = publisher;
-        this.changes = changes;
+        this.active = active;
         this.schemas = schemas;
     }
 
     /// The schema to bind statements against.
     Schema schema() {
-        SchemaTransaction own = changes.get();
+        SchemaTransaction own = active.changes();
         if (own == null || !own.isOpen()) {
             return temporary.over(catalog());
         }
@@ -190,7 +189,7 @@ public final class SchemaGuard {
     private boolean awaitWritable(List<TableDescriptor> locked) {
         for (TableDescriptor planned : locked) {
             TableDescriptor table = schemas.catalog().table(planned.oid());
-            if (table != null && table.writesBlocked() && !hasChanged(table)) {
+            if (table != null && table.writesBlocked() && !active.hasChanged(table)) {
                 publisher.unblock(Map.of(table.oid(), table.blockedIn()));
                 return false;
             }
@@ -218,7 +217,7 @@ public final class SchemaGuard {
             noteReads(bound, read);
             return true;
         }
-        SchemaTransaction own = changes.get();
+        SchemaTransaction own = active.changes();
         if (own != null && own.isInStatement() && (ofCaller == null || fixed != null)) {
             // No new plan would be bound against another version.
             throw own.restart();
@@ -265,7 +264,7 @@ public final class SchemaGuard {
         return holdsIn(now, bound, plan)
                 && (now.version() == bound.version()
                         || !plan.triggers().exist()
-                        || changesSchema()
+                        || active.changesSchema()
                         || now.objects(temporary.database())
                                 .routines()
                                 .changesSince(
@@ -277,7 +276,7 @@ public final class SchemaGuard {
         if (committed.version() == bound.version()) {
             return true;
         }
-        SchemaTransaction own = changes.get();
+        SchemaTransaction own = active.changes();
         return plan.reads()
                 .definitionsHoldIn(
                         temporary.over(
@@ -350,7 +349,7 @@ public final class SchemaGuard {
     }
 
     private boolean isOutdated(Schema bound) {
-        return !changesSchema() && bound.catalog().version() < catalog().version();
+        return !active.changesSchema() && bound.catalog().version() < catalog().version();
     }
 
     /// The catalog that a query may rely on if it reads without a snapshot; null where it needs one. The read counts only if
@@ -358,7 +357,7 @@ public final class SchemaGuard {
     public @Nullable Catalog admitWithoutSnapshot(Schema bound) {
         Catalog now = schemas.catalog();
         if (fixed != null
-                || changesSchema()
+                || active.changesSchema()
                 || bound.catalog() != now
                 || schemas.mayHaveBlockedTables(now)) {
             return null;
@@ -417,7 +416,7 @@ public final class SchemaGuard {
             List<TableDescriptor> written,
             List<Long> views,
             InternalTransaction transaction) {
-        SchemaTransaction own = changes.get();
+        SchemaTransaction own = active.changes();
         if (own != null && own.isOpen()) {
             own.requireValid();
         }
@@ -427,7 +426,7 @@ public final class SchemaGuard {
             if (!views.isEmpty()) {
                 kept.confirmViews(transaction, areBeingChanged(views));
             }
-            if (!changesSchema() && bound.version() != kept.catalog().version()) {
+            if (!active.changesSchema() && bound.version() != kept.catalog().version()) {
                 return false;
             }
             if (!kept.covers(read, true) || !kept.covers(written, false)) {
@@ -480,7 +479,7 @@ public final class SchemaGuard {
                             snapshot,
                             schemas.catalogAt(
                                     schemas.readAt(snapshot),
-                                    changes.get() == null ? callers : now));
+                                    active.changes() == null ? callers : now));
             loaded = last;
         }
         return last.catalog();
@@ -532,21 +531,11 @@ public final class SchemaGuard {
         for (TableDescriptor planned : tables) {
             TableDescriptor table =
                     Check.present(bound.table(planned.oid()), "a plan's table is in its schema");
-            if (!temporary.has(table) && !hasChanged(table)) {
+            if (!temporary.has(table) && !active.hasChanged(table)) {
                 shared.add(table);
             }
         }
         return shared;
-    }
-
-    private boolean changesSchema() {
-        SchemaTransaction own = changes.get();
-        return own != null && own.isOpen();
-    }
-
-    private boolean hasChanged(TableDescriptor table) {
-        SchemaTransaction own = changes.get();
-        return own != null && own.hasChanged(table);
     }
 
     private static boolean areIn(Catalog schema, List<TableDescriptor> tables) {
@@ -561,7 +550,7 @@ public final class SchemaGuard {
     /// Commits within the lease of a schema that allows the transaction's writes, and not after `limit`.
     Timestamp commit(InternalTransaction transaction, Supplier<Timestamp> limit) {
         SchemaPin held = pin;
-        if (held == null || changesSchema() || (pinsReads && !transaction.hasWrites())) {
+        if (held == null || active.changesSchema() || (pinsReads && !transaction.hasWrites())) {
             // A schema change has validated its pin against the version that it replaces, and a
             // transaction that only read is serialized at its snapshot.
             return transaction.commit(limit);

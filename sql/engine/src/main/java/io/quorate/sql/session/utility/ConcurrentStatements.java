@@ -12,6 +12,8 @@ import io.quorate.sql.ddl.online.ConcurrentIndexes;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -21,7 +23,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.TransactionBlock;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// Where that is impossible they run as one, the former with a warning.
 final class ConcurrentStatements {
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final TransactionBlock block;
+    private final TemporaryObjects temporary;
+    private final SessionLocks locks;
     private final SchemaManager schemas;
     private final DdlExecutor ddl;
     private final SchemaChange change;
@@ -47,7 +51,9 @@ final class ConcurrentStatements {
         this.ddl = ddl;
         this.change = change;
         this.integrity = integrity;
-        transactions = session.transactions();
+        block = session.transactions().block();
+        temporary = session.transactions().temporary();
+        locks = session.transactions().locks();
     }
 
     /// Returns the command tag; null if the statement is left to run in the session's transaction.
@@ -78,7 +84,7 @@ final class ConcurrentStatements {
                 yield "ALTER TABLE";
             }
             case UtilityStatement.UpgradePartitions _
-                    when !transactions.isInBlock() && transactions.isFresh() -> {
+                    when !block.isInBlock() && block.isFresh() -> {
                 for (TableDescriptor table :
                         change.commitStep(() -> PartitionUpgrade.pending(change))) {
                     change.commitStep(() -> {
@@ -96,14 +102,12 @@ final class ConcurrentStatements {
     private void detach(TableStatement.AlterTable statement, AlterAction.DetachPartition detach) {
         List<TableDescriptor> detached =
                 change.commitStep(() -> {
-                    CrossDatabaseNames.refuseIn(statement, transactions.schema());
-                    session.authorize(statement, transactions.schema(), session.searchPath());
+                    CrossDatabaseNames.refuseIn(statement, session.schema());
+                    session.authorize(statement, session.schema(), session.searchPath());
                     return ddl.detachConcurrently(statement, detach, change);
                 });
         for (TableDescriptor table : detached) {
-            transactions
-                    .locks()
-                    .awaitHolders(LockTag.relation(table.oid()), TableLockMode.EXCLUSIVE);
+            locks.awaitHolders(LockTag.relation(table.oid()), TableLockMode.EXCLUSIVE);
         }
         // A transaction with an older snapshot must not begin to write there.
         change.commitStep(() -> {
@@ -180,8 +184,7 @@ final class ConcurrentStatements {
             warn("0A000", "for a primary key, which holds the rows");
             return null;
         }
-        if (targets.stream()
-                .anyMatch(target -> transactions.temporary().hasRelation(target.table()))) {
+        if (targets.stream().anyMatch(target -> temporary.hasRelation(target.table()))) {
             return null;
         }
         for (Target target : targets) {
@@ -198,7 +201,7 @@ final class ConcurrentStatements {
     private Supplier<@Nullable Target> authorized(
             Statement statement, Supplier<@Nullable Target> step) {
         return () -> {
-            session.authorize(statement, transactions.schema(), session.searchPath());
+            session.authorize(statement, session.schema(), session.searchPath());
             return step.get();
         };
     }
@@ -209,7 +212,7 @@ final class ConcurrentStatements {
 
     /// Earlier statements of a pipeline share the transaction, as those of a block do.
     private boolean standsAlone() {
-        boolean isAlone = !transactions.isInBlock() && transactions.isFresh();
+        boolean isAlone = !block.isInBlock() && block.isFresh();
         if (!isAlone) {
             warn("25001", "inside a transaction block");
         }

@@ -9,33 +9,33 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TransactionStatement.SetConstraints;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
 import java.util.ArrayList;
 import java.util.List;
 
 /// SET CONSTRAINTS.
 final class ConstraintModes {
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final DeferredChecks checks;
     private final StatementRunner runner;
 
     ConstraintModes(SessionScope session, StatementRunner runner) {
         this.session = session;
         this.runner = runner;
-        transactions = session.transactions();
+        checks = session.transactions().deferred();
     }
 
     void set(SetConstraints set) {
         if (set.names().isEmpty()) {
-            transactions.deferred().setAll(set.deferred());
+            checks.setAll(set.deferred());
         } else {
             List<Long> constraints = new ArrayList<>();
             set.names().forEach(name -> constraints.addAll(find(name, set.deferred())));
-            transactions.deferred().set(constraints, set.deferred());
+            checks.set(constraints, set.deferred());
         }
         if (!set.deferred()) {
             runner.runDeferred(false);
@@ -44,7 +44,7 @@ final class ConstraintModes {
 
     /// The oids of those that have the name, in the first schema that has some.
     private List<Long> find(QualifiedName name, boolean deferred) {
-        Schema schema = transactions.schema();
+        Schema schema = session.schema();
         List<String> schemas =
                 name.qualifier().isEmpty()
                         ? session.searchPath()

@@ -14,7 +14,9 @@ import io.quorate.sql.session.portal.RowPortal;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.Savepoints;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.type.value.HeapSize;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +24,19 @@ import org.jspecify.annotations.Nullable;
 final class CursorStatements {
     private final RowPortals portals;
     private final SessionMemory memory;
-    private final TransactionState transactions;
+    private final TransactionBlock block;
+    private final Savepoints savepoints;
     private final Cursors cursors;
 
     CursorStatements(
-            TransactionState transactions,
+            SessionTransaction transactions,
             RowPortals portals,
             SessionMemory memory,
             Cursors cursors) {
         this.portals = portals;
         this.memory = memory;
-        this.transactions = transactions;
+        block = transactions.block();
+        savepoints = transactions.savepoints();
         this.cursors = cursors;
     }
 
@@ -43,7 +47,7 @@ final class CursorStatements {
             @Nullable Object[] values) {
         refuseUnsupported(declare);
         String name = declare.name().text();
-        if (!declare.hold() && !transactions.isInBlock()) {
+        if (!declare.hold() && !block.isInBlock()) {
             throw new QuorateException(
                     ErrorCode.NO_ACTIVE_SQL_TRANSACTION,
                     "DECLARE CURSOR can only be used in transaction blocks");
@@ -64,7 +68,7 @@ final class CursorStatements {
             cursor.close();
             throw failure;
         }
-        cursors.add(cursor, HeapSize.of(values), declare.hold(), transactions.savepointCount());
+        cursors.add(cursor, HeapSize.of(values), declare.hold(), savepoints.count());
         return "DECLARE CURSOR";
     }
 

@@ -14,7 +14,10 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.parse.ast.UtilityStatement;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionBlock;
+import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
@@ -55,12 +58,16 @@ final class NodeStatements {
 
     private final Env env;
     private final ClusterMeta meta;
-    private final TransactionState transactions;
+    private final ActiveTransaction active;
+    private final TransactionBlock block;
+    private final VisibleSchema visibleSchema;
 
-    NodeStatements(Env env, ClusterMeta meta, TransactionState transactions) {
+    NodeStatements(Env env, ClusterMeta meta, SessionTransaction transactions) {
         this.env = env;
         this.meta = meta;
-        this.transactions = transactions;
+        active = transactions.active();
+        block = transactions.block();
+        visibleSchema = transactions.visibleSchema();
     }
 
     /// Also works without a majority.
@@ -152,7 +159,7 @@ final class NodeStatements {
         }
         NodeId node = new NodeId(alter.node());
         if (alter.decommission()) {
-            membership.decommission(node, TableReplicas.maxOf(transactions.schema().catalog()));
+            membership.decommission(node, TableReplicas.maxOf(visibleSchema.schema().catalog()));
         } else {
             membership.recommission(node);
         }
@@ -160,12 +167,12 @@ final class NodeStatements {
     }
 
     private void requireOwnTransaction() {
-        if (transactions.isExplicit()) {
+        if (block.isExplicit()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
                     "ALTER NODE cannot run inside a transaction block");
         }
-        if (transactions.isReadOnly()) {
+        if (active.isReadOnly()) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute ALTER NODE in a read-only transaction");

@@ -4,12 +4,15 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.PastQuery;
+import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionStarter;
+import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs a query of the past while the session's transaction writes. For each of its steps a reader stands in for that
 /// transaction, so the functions that it calls read the past too, and cannot write.
 final class PastRows implements PastQuery {
-    private final TransactionState transactions;
+    private final VisibleSchema visibleSchema;
+    private final TransactionStarter starter;
+    private final TemporaryObjects temporary;
     private final StatementRunner runner;
     private final StatementContext parent;
     private final InternalTransaction reader;
@@ -31,14 +36,16 @@ final class PastRows implements PastQuery {
     /// @param reader is rolled back by [#close]
     /// @param catalog that of the reader's snapshot
     PastRows(
-            TransactionState transactions,
+            SessionTransaction transactions,
             StatementRunner runner,
             StatementContext parent,
             InternalTransaction reader,
             Catalog catalog,
             RowStatement statement,
             @Nullable Object[] values) {
-        this.transactions = transactions;
+        visibleSchema = transactions.visibleSchema();
+        starter = transactions.starter();
+        temporary = transactions.temporary();
         this.runner = runner;
         this.parent = parent;
         this.reader = reader;
@@ -49,23 +56,23 @@ final class PastRows implements PastQuery {
 
     @Override
     public Schema schema() {
-        return transactions.temporary().over(catalog);
+        return temporary.over(catalog);
     }
 
     @Override
     public List<OutputColumn> columns() {
-        try (TransactionState.Suspension _ = transactions.readPast(reader, catalog)) {
+        try (TransactionStarter.Suspension _ = starter.readPast(reader, catalog)) {
             return plan().physical().columns();
         }
     }
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        try (TransactionState.Suspension _ = transactions.readPast(reader, catalog)) {
+        try (TransactionStarter.Suspension _ = starter.readPast(reader, catalog)) {
             Execution running = execution;
             if (running == null) {
                 CompiledPlan planned = plan();
-                StatementContext context = runner.child(parent, transactions.schema());
+                StatementContext context = runner.child(parent, visibleSchema.schema());
                 running = planned.start(context.execution(values));
                 execution = running;
             }
@@ -76,8 +83,8 @@ final class PastRows implements PastQuery {
     private CompiledPlan plan() {
         CompiledPlan known = plan;
         if (known == null) {
-            known = statement.planFor(transactions.schema());
-            transactions.requireWritable(known.physical(), "a query that locks or changes rows");
+            known = statement.planFor(visibleSchema.schema());
+            visibleSchema.requireWritable(known.physical(), "a query that locks or changes rows");
             plan = known;
         }
         return known;
@@ -85,7 +92,7 @@ final class PastRows implements PastQuery {
 
     @Override
     public void close() {
-        try (TransactionState.Suspension _ = transactions.readPast(reader, catalog)) {
+        try (TransactionStarter.Suspension _ = starter.readPast(reader, catalog)) {
             if (execution != null) {
                 execution.close();
             }

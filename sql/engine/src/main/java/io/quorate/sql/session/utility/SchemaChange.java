@@ -59,7 +59,7 @@ import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -77,7 +77,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     private final Services services;
     private final SessionScope session;
     private final SessionRoutines routines;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
     private final StatementPlanner planner;
     private final StatementRunner runner;
     private final Activity activity;
@@ -112,7 +112,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public SchemaTransaction changes() {
-        return transactions.changes();
+        return transactions.starter().changes();
     }
 
     @Override
@@ -127,7 +127,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
             runner.commit();
             return result;
         } catch (RuntimeException failure) {
-            transactions.rollback();
+            transactions.completion().rollback();
             throw failure;
         }
     }
@@ -139,7 +139,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public boolean isInBlock() {
-        return transactions.isInBlock();
+        return transactions.block().isInBlock();
     }
 
     @Override
@@ -157,7 +157,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     /// Once the statement has succeeded: plans the transaction's pending checks for the schema that it leaves.
     void replanPendingChecks() {
-        transactions.deferred().replan(transactions::schema, planner::constraintsOf);
+        transactions
+                .deferred()
+                .replan(transactions.visibleSchema()::schema, planner::constraintsOf);
     }
 
     @Override
@@ -167,8 +169,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
                     && trigger.firesOn(
                             TriggerDescriptor.Event.TRUNCATE,
                             session.settings().forStatements().isReplica())) {
-                TriggerHost host =
-                        (TriggerHost) runner.child(parent, transactions.schema()).calls();
+                TriggerHost host = (TriggerHost) runner.child(parent, session.schema()).calls();
                 TriggerCall call =
                         new TriggerCall(
                                 table, trigger, TriggerDescriptor.Event.TRUNCATE, null, null);
@@ -250,7 +251,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public @Nullable Object @Nullable [] firstRow(Query query) {
-        Schema schema = transactions.schema();
+        Schema schema = session.schema();
         return firstRow(planner.planForSystem(query, schema), schema);
     }
 
@@ -262,13 +263,13 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public Execution rows(Query query) {
-        Schema schema = transactions.schema();
+        Schema schema = session.schema();
         return start(planner.planForSystem(query, schema), schema);
     }
 
     @Override
     public void change(DataStatement statement) {
-        Schema schema = transactions.schema();
+        Schema schema = session.schema();
         CompiledPlan plan = planner.planForSystem(statement, schema);
         try (Execution execution = start(plan, schema)) {
             while (execution.next() != null) {
@@ -377,7 +378,7 @@ final class SchemaChange implements DdlStatementSession, JobSession {
         return row -> {
             // A concurrent build goes on in later transactions, and a function's statements need
             // the current one.
-            if (context[0].transaction() != transactions.current()) {
+            if (context[0].transaction() != transactions.active().current()) {
                 context[0] = context(changes().known());
             }
             session.roles()

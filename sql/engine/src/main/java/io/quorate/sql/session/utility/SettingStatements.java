@@ -15,7 +15,8 @@ import io.quorate.sql.session.setting.SearchPath;
 import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
@@ -33,12 +34,14 @@ import org.jspecify.annotations.Nullable;
 final class SettingStatements {
     private final SessionScope session;
     private final Settings settings;
-    private final TransactionState transactions;
+    private final ActiveTransaction active;
+    private final VisibleSchema visibleSchema;
 
     SettingStatements(SessionScope session) {
         this.session = session;
         settings = session.settings();
-        transactions = session.transactions();
+        active = session.transactions().active();
+        visibleSchema = session.transactions().visibleSchema();
     }
 
     String set(SessionStatement.Set set) {
@@ -114,7 +117,7 @@ final class SettingStatements {
                         case SessionStatement.SettingValue.Text text ->
                                 name.equals("search_path")
                                         ? SearchPath.element(
-                                                text.text(), transactions.newestSchema())
+                                                text.text(), visibleSchema.newestSchema())
                                         : text.text();
                         case SessionStatement.SettingValue.QuotedName quoted ->
                                 name.equals("search_path")
@@ -170,7 +173,7 @@ final class SettingStatements {
                 name,
                 value,
                 local,
-                transactions.hasSnapshot()
+                active.hasSnapshot()
                         ? Settings.Phase.AFTER_FIRST_QUERY
                         : Settings.Phase.BEFORE_FIRST_QUERY);
     }

@@ -21,7 +21,10 @@ import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.SnapshotNames;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.TransactionBlock;
+import io.quorate.sql.session.transaction.TransactionStarter;
+import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -39,14 +42,20 @@ final class Snapshots {
 
     private final SessionScope session;
     private final Services services;
-    private final TransactionState transactions;
+    private final ActiveTransaction active;
+    private final TransactionBlock block;
+    private final VisibleSchema visibleSchema;
+    private final TransactionStarter starter;
     private final RowPortals portals;
 
     Snapshots(SessionScope session, Services services, RowPortals portals) {
         this.session = session;
         this.services = services;
         this.portals = portals;
-        transactions = session.transactions();
+        active = session.transactions().active();
+        block = session.transactions().block();
+        visibleSchema = session.transactions().visibleSchema();
+        starter = session.transactions().starter();
     }
 
     /// SET TRANSACTION SNAPSHOT.
@@ -60,7 +69,7 @@ final class Snapshots {
                             + " REPEATABLE READ");
         }
         Timestamp snapshot = SnapshotNames.exported(identifier, database(), now());
-        transactions.beginAt(snapshot, catalogAt(snapshot), false);
+        starter.beginAt(snapshot, catalogAt(snapshot), false);
     }
 
     /// Makes the transaction a read-only one at the time in the modes of BEGIN or SET TRANSACTION, if there is one.
@@ -112,7 +121,7 @@ final class Snapshots {
                 () -> portals.planner().prepare(text, asOf.query(), types);
         return asOf.time().parameter() > 0
                 ? planning.get()
-                : transactions.withCatalog(catalogAt(timestampOf(asOf.time())), planning);
+                : visibleSchema.withCatalog(catalogAt(timestampOf(asOf.time())), planning);
     }
 
     /// Opens the query of a CREATE TABLE AS, each time at the same snapshot.
@@ -125,7 +134,7 @@ final class Snapshots {
         return () -> {
             Catalog catalog = catalogAt(snapshot);
             return new PastRows(
-                    transactions,
+                    session.transactions(),
                     portals.runner(),
                     parent,
                     services.transactions().beginAt(READER, snapshot),
@@ -143,7 +152,7 @@ final class Snapshots {
     /// Runs a query in a transaction of its own.
     UtilityResult run(
             UtilityStatement.AsOf asOf, StatementHandle handle, @Nullable Object[] values) {
-        if (transactions.isInBlock() || !transactions.isFresh()) {
+        if (block.isInBlock() || !block.isFresh()) {
             throw new QuorateException(
                             ErrorCode.ACTIVE_SQL_TRANSACTION,
                             "a query with AS OF SYSTEM TIME cannot run inside a transaction")
@@ -165,11 +174,11 @@ final class Snapshots {
         if (settings.forStatements().isolation() == Isolation.READ_COMMITTED) {
             settings.set("transaction_isolation", "repeatable read", false, phase);
         }
-        transactions.beginAt(snapshot, catalog, true);
+        starter.beginAt(snapshot, catalog, true);
     }
 
     private void requireNoQuery(String what) {
-        if (transactions.hasSnapshot()) {
+        if (active.hasSnapshot()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION, what + " must be called before any query");
         }
@@ -196,7 +205,7 @@ final class Snapshots {
                 throw new QuorateException(
                         ErrorCode.INVALID_CATALOG_NAME,
                         "database \"%s\" did not exist at that time"
-                                .formatted(transactions.schema().database().name()));
+                                .formatted(session.schema().database().name()));
             }
             return catalog;
         } finally {
@@ -205,7 +214,7 @@ final class Snapshots {
     }
 
     private long database() {
-        return transactions.schema().databaseOid();
+        return session.schema().databaseOid();
     }
 
     /// Ends the transaction with the query, so that no later statement before the next Sync reads the past.
@@ -231,7 +240,7 @@ final class Snapshots {
         public Outcome execute(int rowsMax, RowSink sink) {
             Outcome outcome = query.execute(rowsMax, sink);
             if (outcome instanceof Outcome.Suspended) {
-                transactions.refuseStatements();
+                block.refuseStatements();
             } else if (!isComplete) {
                 isComplete = true;
                 portals.runner().commit();

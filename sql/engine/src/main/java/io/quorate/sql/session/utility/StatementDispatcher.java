@@ -51,7 +51,7 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatementDispatcher implements ClientStatements {
     private final Services services;
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
     private final SessionSequences sequences;
     private final SessionRoutines routines;
     private final RowPortals portals;
@@ -133,7 +133,7 @@ public final class StatementDispatcher implements ClientStatements {
     /// The statement as it is under the current schema.
     public StatementHandle revalidate(StatementHandle handle) {
         memory.use(handle);
-        if (handle.isEmpty() || transactions.status() == TransactionStatus.FAILED) {
+        if (handle.isEmpty() || transactions.block().status() == TransactionStatus.FAILED) {
             return handle;
         }
         if (handle.hasPlan()) {
@@ -156,7 +156,7 @@ public final class StatementDispatcher implements ClientStatements {
     /// For the values of a Bind message. See [PrepareStatements#checkDomains].
     public void checkDomains(StatementHandle handle, @Nullable Object[] values) {
         if (handle.hasDomains(session.schema())) {
-            transactions.requireUsable();
+            transactions.block().requireUsable();
             try {
                 prepared.checkDomains(handle, values);
             } catch (QuorateException error) {
@@ -197,7 +197,7 @@ public final class StatementDispatcher implements ClientStatements {
 
     private void requireReady(Statement statement) {
         if (!StatementKinds.endsFailure(statement)) {
-            transactions.requireUsable();
+            transactions.block().requireUsable();
         }
         if (StatementKinds.needsSchema(statement)) {
             session.refreshSchema();
@@ -232,7 +232,7 @@ public final class StatementDispatcher implements ClientStatements {
                 Cancellation.check();
             }
             requireReady(statement);
-            if (transactions.isReadOnly() && StatementKinds.changesSchema(statement)) {
+            if (transactions.active().isReadOnly() && StatementKinds.changesSchema(statement)) {
                 throw new QuorateException(
                         ErrorCode.READ_ONLY_SQL_TRANSACTION,
                         "cannot change the schema in a read-only transaction");
@@ -384,7 +384,7 @@ public final class StatementDispatcher implements ClientStatements {
     }
 
     private String alterSystem(UtilityStatement.AlterSystem statement) {
-        if (transactions.isInBlock()) {
+        if (transactions.block().isInBlock()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
                     "ALTER SYSTEM cannot run inside a transaction block");
@@ -398,7 +398,7 @@ public final class StatementDispatcher implements ClientStatements {
             }
         });
         return runner.changeSchema(() -> {
-            changed.forEach(transactions.changes()::putSetting);
+            changed.forEach(transactions.starter().changes()::putSetting);
             return "ALTER SYSTEM";
         });
     }
@@ -424,7 +424,7 @@ public final class StatementDispatcher implements ClientStatements {
     private String discard(SessionStatement.Discard discard) {
         switch (discard.kind()) {
             case ALL -> {
-                if (transactions.isExplicit()) {
+                if (transactions.block().isExplicit()) {
                     throw new QuorateException(
                             ErrorCode.ACTIVE_SQL_TRANSACTION,
                             "DISCARD ALL cannot run inside a transaction block");
@@ -448,7 +448,7 @@ public final class StatementDispatcher implements ClientStatements {
     }
 
     private UtilityResult showRegions(@Nullable QualifiedName name) {
-        Schema schema = transactions.schema();
+        Schema schema = session.schema();
         Relation table = name == null ? null : session.requireRelation(name, schema);
         return new UtilityResult.Rows(
                 RegionListing.rows(services.regions(), schema, table, session.format()), "SHOW");

@@ -8,14 +8,14 @@ import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.session.locking.LockTables;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.SessionTransaction;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /// BEGIN, COMMIT, savepoints and the other statements that control a transaction, and LOCK TABLE.
 final class TransactionStatements {
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final SessionTransaction transactions;
     private final StatementRunner runner;
     private final SettingStatements settings;
     private final Snapshots snapshots;
@@ -39,7 +39,7 @@ final class TransactionStatements {
                 // First, so that a refused mode does not open a block.
                 settings.setModes(begin.modes(), false);
                 snapshots.apply(begin.modes());
-                if (!transactions.begin()) {
+                if (!transactions.block().begin()) {
                     session.warn("25001", "there is already a transaction in progress");
                 }
                 transactions.clock().beginStatement();
@@ -53,22 +53,22 @@ final class TransactionStatements {
                             "ROLLBACK",
                             rollback.chain(),
                             () -> {
-                                transactions.rollback();
+                                transactions.completion().rollback();
                                 return false;
                             });
             case TransactionStatement.Savepoint savepoint -> {
                 requireBlock("SAVEPOINT");
-                transactions.savepoint(savepoint.name().text());
+                transactions.savepoints().add(savepoint.name().text());
                 yield "SAVEPOINT";
             }
             case TransactionStatement.Release release -> {
                 requireBlock("RELEASE SAVEPOINT");
-                transactions.release(release.name().text());
+                transactions.savepoints().release(release.name().text());
                 yield "RELEASE";
             }
             case TransactionStatement.RollbackTo rollback -> {
                 requireBlock("ROLLBACK TO SAVEPOINT");
-                transactions.rollbackTo(rollback.name().text());
+                transactions.savepoints().rollbackTo(rollback.name().text());
                 yield "ROLLBACK";
             }
             case TransactionStatement.SetTransaction set -> {
@@ -91,12 +91,12 @@ final class TransactionStatements {
     }
 
     String lock(SessionStatement.Lock lock) {
-        if (!transactions.isInBlock()) {
+        if (!transactions.block().isInBlock()) {
             requireBlock("LOCK TABLE");
         }
         LockTables tables =
                 new LockTables(transactions.locks(), session::schema, session::searchPath, lock);
-        transactions.resolve(session.schema(), _ -> tables.find());
+        transactions.visibleSchema().resolve(session.schema(), _ -> tables.find());
         tables.run();
         return "LOCK TABLE";
     }
@@ -107,13 +107,13 @@ final class TransactionStatements {
     private String end(String command, boolean chain, BooleanSupplier ending) {
         if (chain) {
             requireBlock(command + " AND CHAIN");
-        } else if (!transactions.isExplicit()) {
+        } else if (!transactions.block().isExplicit()) {
             session.warn("25P01", "there is no transaction in progress");
         }
         Map<String, String> modes = chain ? settings.modes() : Map.of();
         boolean committed = ending.getAsBoolean();
         if (chain) {
-            transactions.begin();
+            transactions.block().begin();
             transactions.clock().beginStatement();
             modes.forEach((name, value) -> settings.change(name, value, true));
         }
@@ -121,7 +121,7 @@ final class TransactionStatements {
     }
 
     private void requireBlock(String what) {
-        if (!transactions.isExplicit()) {
+        if (!transactions.block().isExplicit()) {
             throw new QuorateException(
                     ErrorCode.NO_ACTIVE_SQL_TRANSACTION,
                     what + " can only be used in transaction blocks");

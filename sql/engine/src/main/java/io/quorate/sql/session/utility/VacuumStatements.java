@@ -8,12 +8,14 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.ActiveTransaction;
+import io.quorate.sql.session.transaction.TransactionStarter;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +24,9 @@ import java.util.TreeSet;
 /// VACUUM, which has nothing to do, and ANALYZE.
 final class VacuumStatements {
     private final SessionScope session;
-    private final TransactionState transactions;
+    private final ActiveTransaction active;
+    private final TransactionStarter starter;
+    private final SchemaPublisher publisher;
     private final StatementRunner runner;
     private final StatisticsKeeper statistics;
 
@@ -30,7 +34,9 @@ final class VacuumStatements {
         this.session = session;
         this.runner = runner;
         this.statistics = statistics;
-        transactions = session.transactions();
+        active = session.transactions().active();
+        starter = session.transactions().starter();
+        publisher = session.transactions().publisher();
     }
 
     /// Returns the command tag.
@@ -39,7 +45,7 @@ final class VacuumStatements {
                 !vacuum.vacuum()
                         || vacuum.options().stream()
                                 .anyMatch(option -> option.name().equals("analyze"));
-        Schema schema = transactions.schema();
+        Schema schema = session.schema();
         for (UtilityStatement.VacuumTarget target : vacuum.targets()) {
             session.requireRelation(target.table(), schema);
         }
@@ -60,7 +66,7 @@ final class VacuumStatements {
 
     /// Makes the statistics of tables anew; of all, where none is named.
     private void analyze(List<UtilityStatement.VacuumTarget> targets) {
-        Schema schema = transactions.schema();
+        Schema schema = session.schema();
         if (targets.isEmpty()) {
             for (TableDescriptor table : schema.tables()) {
                 analyze(table, Set.of());
@@ -92,7 +98,7 @@ final class VacuumStatements {
     /// What only this transaction knows, it has to look at and keep by itself.
     private void analyze(TableDescriptor table, Set<Integer> columnIds) {
         if (!session.principal().owns(Securable.of(table))
-                && !session.principal().owns(Securable.of(transactions.schema().database()))) {
+                && !session.principal().owns(Securable.of(session.schema().database()))) {
             session.warn(
                     "01000",
                     "skipping \""
@@ -104,17 +110,15 @@ final class VacuumStatements {
             // Plans use the statistics of its partitions.
             return;
         }
-        if (Schema.isTemporary(table.schema()) || transactions.hasChanged(table)) {
+        if (Schema.isTemporary(table.schema()) || active.hasChanged(table)) {
             runner.changeSchema(() -> {
-                statistics.analyzeWithin(table, columnIds, transactions.changes());
+                statistics.analyzeWithin(table, columnIds, starter.changes());
                 return table;
             });
         } else {
             InternalTransaction reader =
-                    transactions.hasSnapshot()
-                            ? transactions.forStatement(transactions.schema())
-                            : null;
-            statistics.analyze(table, columnIds, reader, transactions.publisher());
+                    active.hasSnapshot() ? starter.forStatement(session.schema()) : null;
+            statistics.analyze(table, columnIds, reader, publisher);
         }
     }
 

@@ -131,6 +131,11 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     // The rest is forwarded.
 
     @Override
+    public Runnable restartPoint() {
+        return transaction.restartPoint();
+    }
+
+    @Override
     public ConstraintAccess constraints() {
         return transaction.constraints();
     }

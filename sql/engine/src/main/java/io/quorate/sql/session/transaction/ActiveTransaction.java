@@ -1,0 +1,169 @@
+package io.quorate.sql.session.transaction;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.session.setting.Settings;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.internal.InternalTransaction;
+import org.jspecify.annotations.Nullable;
+
+/// The storage transaction that a session's statements use now, with its modes and schema changes. [TransactionStarter] sets
+/// it, and [TransactionCompletion] clears it.
+public final class ActiveTransaction {
+    private final Settings settings;
+
+    private @Nullable InternalTransaction transaction;
+
+    private @Nullable SchemaTransaction changes;
+
+    private Snapshot snapshot = Snapshot.CURRENT;
+
+    private int hiddenRows;
+
+    /// The age of a stale transaction's snapshot when it began; 0 for any other.
+    private long readLagNanos;
+
+    /// Where the transaction's snapshot comes from.
+    enum Snapshot {
+        CURRENT,
+        STALE,
+        IMPORTED,
+        AS_OF
+    }
+
+    ActiveTransaction(Settings settings) {
+        this.settings = settings;
+    }
+
+    /// Null while there is none.
+    public @Nullable InternalTransaction current() {
+        return transaction;
+    }
+
+    public boolean hasSnapshot() {
+        return transaction != null;
+    }
+
+    /// Whether the client named the snapshot, by AS OF SYSTEM TIME or SET TRANSACTION SNAPSHOT.
+    public boolean hasChosenSnapshot() {
+        return snapshot == Snapshot.AS_OF || snapshot == Snapshot.IMPORTED;
+    }
+
+    /// Whether the transaction reads a stale snapshot or one of AS OF SYSTEM TIME, and so takes no table locks and cannot write.
+    public boolean readsPast() {
+        return snapshot == Snapshot.STALE || snapshot == Snapshot.AS_OF;
+    }
+
+    public long readLagNanos() {
+        return readLagNanos;
+    }
+
+    public LockMode lockMode() {
+        return settings.forStatements().lockMode();
+    }
+
+    public boolean isReadOnly() {
+        return snapshot == Snapshot.AS_OF || settings.forStatements().isReadOnly();
+    }
+
+    public Isolation isolation() {
+        Isolation chosen = settings.forStatements().isolation();
+        return snapshot == Snapshot.AS_OF && chosen == Isolation.READ_COMMITTED
+                ? Isolation.REPEATABLE_READ
+                : chosen;
+    }
+
+    /// `lock_timeout` may have changed since the transaction began.
+    void applyLockTimeout() {
+        if (transaction != null) {
+            transaction.setLockTimeout(settings.forStatements().lockTimeoutMillis());
+        }
+    }
+
+    public boolean changesSchema() {
+        return changes != null && changes.isOpen();
+    }
+
+    /// Whether this transaction has created or changed a shared table.
+    public boolean hasChanged(TableDescriptor table) {
+        return changes != null && changes.hasChanged(table);
+    }
+
+    /// Numbers the rows of tables without a primary key.
+    public int nextHiddenRow() {
+        return hiddenRows++;
+    }
+
+    /// The next number of [#nextHiddenRow].
+    public int hiddenRows() {
+        return hiddenRows;
+    }
+
+    public void skipHiddenRowsTo(int next) {
+        hiddenRows = Math.max(hiddenRows, next);
+    }
+
+    /// See [SchemaTransaction#allowsLoadInto].
+    public boolean allowsLoadInto(TableDescriptor table) {
+        return changes != null && changes.allowsLoadInto(table);
+    }
+
+    /// The result undoes the writes from now on, for another attempt of a statement. It keeps those of earlier statements,
+    /// also if the attempt fails before it has begun its own.
+    Runnable restartPoint() {
+        if (transaction != null) {
+            return transaction.restartPoint();
+        }
+        return () -> {
+            if (transaction != null) {
+                transaction.restartStatement();
+            }
+        };
+    }
+
+    InternalTransaction require() {
+        return Check.present(transaction, "a transaction has begun");
+    }
+
+    void set(@Nullable InternalTransaction begun) {
+        transaction = begun;
+    }
+
+    /// Null before the first schema change.
+    @Nullable SchemaTransaction changes() {
+        return changes;
+    }
+
+    void setChanges(@Nullable SchemaTransaction begun) {
+        changes = begun;
+    }
+
+    void setSnapshot(Snapshot source, long lagNanos) {
+        snapshot = source;
+        readLagNanos = lagNanos;
+    }
+
+    /// Puts a reader of the past in the transaction's place. The result ends that.
+    Runnable suspend(InternalTransaction reader) {
+        InternalTransaction own = require();
+        SchemaTransaction ownChanges = changes;
+        Snapshot ownSnapshot = snapshot;
+        transaction = reader;
+        changes = null;
+        snapshot = Snapshot.AS_OF;
+        return () -> {
+            transaction = own;
+            changes = ownChanges;
+            snapshot = ownSnapshot;
+        };
+    }
+
+    void end() {
+        transaction = null;
+        changes = null;
+        hiddenRows = 0;
+        setSnapshot(Snapshot.CURRENT, 0);
+    }
+}

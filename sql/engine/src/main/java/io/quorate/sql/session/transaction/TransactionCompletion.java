@@ -1,0 +1,206 @@
+package io.quorate.sql.session.transaction;
+
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.Client;
+import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.feed.log.CapturedChanges;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.notify.SessionChannels;
+import io.quorate.sql.session.setting.Settings;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.InternalTransaction;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Commits or rolls back a session's transaction, and ends all that lives as long as it.
+public final class TransactionCompletion {
+    private final ActiveTransaction active;
+    private final TransactionBlock block;
+    private final Savepoints savepoints;
+    private final SchemaGuard guard;
+    private final Settings settings;
+    private final TemporaryObjects temporary;
+    private final DeferredChecks deferred;
+    private final CapturedChanges captured;
+    private final SessionChannels channels;
+    private final SessionLocks locks;
+    private final Client client;
+    private final List<TransactionListener> listeners;
+
+    TransactionCompletion(
+            ActiveTransaction active,
+            TransactionBlock block,
+            Savepoints savepoints,
+            SchemaGuard guard,
+            Settings settings,
+            TemporaryObjects temporary,
+            DeferredChecks deferred,
+            CapturedChanges captured,
+            SessionChannels channels,
+            SessionLocks locks,
+            Client client,
+            List<TransactionListener> listeners) {
+        this.active = active;
+        this.block = block;
+        this.savepoints = savepoints;
+        this.guard = guard;
+        this.settings = settings;
+        this.temporary = temporary;
+        this.deferred = deferred;
+        this.captured = captured;
+        this.channels = channels;
+        this.locks = locks;
+        this.client = client;
+        this.listeners = listeners;
+    }
+
+    public void addListener(TransactionListener listener) {
+        listeners.add(listener);
+    }
+
+    /// Commits and forgets the transaction. False if it had failed, and so was rolled back.
+    ///
+    /// @param checkDeferred runs the checks of deferred constraints
+    public boolean commit(Runnable checkDeferred) {
+        active.applyLockTimeout();
+        if (block.status() == TransactionStatus.FAILED) {
+            rollback();
+            return false;
+        }
+        InternalTransaction open = active.current();
+        SchemaTransaction own = active.changes();
+        try {
+            if (open != null) {
+                listeners.forEach(TransactionListener::beforeCommit);
+                checkDeferred.run();
+                // A deferred trigger may have changed the schema.
+                own = active.changes();
+                temporary.beforeCommit();
+                if (own != null) {
+                    own.beforeCommit();
+                }
+                commitWithNotifications(open);
+            } else {
+                locks.requireHeld();
+                channels.commit(null, _ -> {});
+            }
+        } catch (QuorateException refused) {
+            rollback();
+            throw refused;
+        }
+        try {
+            forget(true);
+            if (own != null) {
+                own.afterCommit();
+            }
+        } finally {
+            locks.endTransaction();
+        }
+        return true;
+    }
+
+    /// The table locks and settings of the statement last until the Sync.
+    public void commitAlone() {
+        commitWithNotifications(active.require());
+        active.set(null);
+        captured.clear();
+        guard.end();
+    }
+
+    /// Does nothing if the statement has no transaction.
+    public void abandonAlone() {
+        InternalTransaction open = active.current();
+        active.set(null);
+        captured.clear();
+        if (open != null) {
+            open.rollback();
+        }
+        guard.end();
+    }
+
+    private void commitWithNotifications(InternalTransaction open) {
+        boolean writes = open.hasWrites();
+        if (writes && block.isExplicit()) {
+            client.beforeCommit();
+        }
+        channels.commit(
+                open,
+                limit ->
+                        locks.commit(fence ->
+                                captured.commit(
+                                        open,
+                                        deadline ->
+                                                guard.commit(
+                                                        open,
+                                                        () ->
+                                                                Timestamp.min(
+                                                                        deadline,
+                                                                        Timestamp.min(
+                                                                                limit.get(),
+                                                                                fence.get()))))));
+        if (writes) {
+            client.afterCommit();
+        }
+    }
+
+    public void rollback() {
+        InternalTransaction open = active.current();
+        SchemaTransaction own = active.changes();
+        try {
+            forget(false);
+            rollBack(open, own);
+        } finally {
+            locks.endTransaction();
+        }
+    }
+
+    /// After an error: an implicit transaction is over, and an explicit one waits for its end or for ROLLBACK TO. What
+    /// neither could keep is undone now, so that others need not wait for its locks.
+    public void fail() {
+        if (!block.isExplicit()) {
+            rollback();
+            return;
+        }
+        block.setFailed(true);
+        if (savepoints.count() > 0) {
+            savepoints.restoreLast();
+            return;
+        }
+        InternalTransaction open = active.current();
+        SchemaTransaction own = active.changes();
+        active.set(null);
+        active.setChanges(null);
+        guard.end();
+        captured.clear();
+        rollBack(open, own);
+        locks.rollbackTo(0);
+    }
+
+    private static void rollBack(
+            @Nullable InternalTransaction open, @Nullable SchemaTransaction own) {
+        if (open != null) {
+            open.rollback();
+        }
+        if (own != null) {
+            own.afterRollback();
+        }
+    }
+
+    private void forget(boolean committed) {
+        block.end();
+        active.end();
+        savepoints.keep(0);
+        deferred.clear();
+        captured.clear();
+        channels.rollbackTo(0);
+        temporary.end(committed);
+        guard.end();
+        for (TransactionListener listener : listeners) {
+            listener.endTransaction(committed);
+        }
+        settings.endTransaction(committed);
+    }
+}

@@ -1,0 +1,307 @@
+package io.quorate.sql.session.transaction;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.region.api.KeyRange;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.schema.SchemaPublisher;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.setting.StatementSettings.ReadConsistency;
+import io.quorate.sql.session.transaction.ActiveTransaction.Snapshot;
+import io.quorate.sql.session.transaction.TransactionBlock.Level;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NodeTransactions;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Begins a session's transactions, and the statements in them. As in PostgreSQL, a transaction takes its snapshot with the
+/// first statement that needs one.
+public final class TransactionStarter {
+    /// The schema lease protects what a SERIALIZABLE transaction reads here.
+    private static final KeyRange CATALOG = KeyRange.prefix(ByteSlice.utf8("m"));
+
+    private final ActiveTransaction active;
+    private final TransactionBlock block;
+    private final VisibleSchema visibleSchema;
+    private final SchemaGuard guard;
+    private final NodeTransactions manager;
+    private final SchemaManager schemas;
+    private final SchemaPublisher publisher;
+    private final Settings settings;
+    private final TemporaryObjects temporary;
+    private final SessionLocks locks;
+    private final Reservation changeMemory;
+
+    /// Whether the transaction has yet to run a statement.
+    private boolean isUnused;
+
+    /// Begins the transactions of a delegate; null in a client's session.
+    private @Nullable Function<TransactionOptions, InternalTransaction> delegated;
+
+    TransactionStarter(
+            ActiveTransaction active,
+            TransactionBlock block,
+            VisibleSchema visibleSchema,
+            SchemaGuard guard,
+            NodeTransactions manager,
+            SchemaManager schemas,
+            SchemaPublisher publisher,
+            Settings settings,
+            TemporaryObjects temporary,
+            SessionLocks locks,
+            Reservation changeMemory) {
+        this.active = active;
+        this.block = block;
+        this.visibleSchema = visibleSchema;
+        this.guard = guard;
+        this.manager = manager;
+        this.schemas = schemas;
+        this.publisher = publisher;
+        this.settings = settings;
+        this.temporary = temporary;
+        this.locks = locks;
+        this.changeMemory = changeMemory;
+    }
+
+    /// The transaction for a statement bound against `bound`, with a snapshot not older than that schema.
+    public InternalTransaction forStatement(Schema bound) {
+        InternalTransaction open = open();
+        if (block.level() == Level.READING_ROUTINE) {
+            return open;
+        }
+        if (!isUnused) {
+            open.beginStatement();
+        } else if (!guard.isFixed()) {
+            fixSchema(bound);
+        }
+        isUnused = false;
+        return open;
+    }
+
+    /// The schema changes of this transaction, which begin with the first call.
+    public SchemaTransaction changes() {
+        active.applyLockTimeout();
+        SchemaTransaction own = active.changes();
+        if (own == null) {
+            own =
+                    new SchemaTransaction(
+                            schemas,
+                            publisher,
+                            forStatement(visibleSchema.schema()),
+                            active.isolation(),
+                            temporary,
+                            guard::pin,
+                            changeMemory);
+            active.setChanges(own);
+        }
+        return own;
+    }
+
+    /// Begins the transaction of a COPY that stands alone. Where other rows have no say in it, the rows are locked and
+    /// checked at the commit only, all at once.
+    public InternalTransaction beginLoad(Schema bound, List<TableDescriptor> tables) {
+        Check.that(block.isFresh(), "a load that stands alone begins its transaction");
+        LockMode mode =
+                tables.stream().allMatch(TableDescriptor::isCheckedByItself)
+                        ? LockMode.OPTIMISTIC
+                        : active.lockMode();
+        adopt(manager.begin(options(false, mode)));
+        return forStatement(bound);
+    }
+
+    /// Begins a transaction for one statement, which [TransactionCompletion#commitAlone] or `abandonAlone` ends before the Sync.
+    public InternalTransaction beginAlone(LockMode mode) {
+        Check.that(block.isFresh(), "a statement that stands alone begins its transaction");
+        // Only a statement without locks is checked as a whole and can run again at its commit.
+        InternalTransaction begun = manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
+        isUnused = false;
+        activate(begun);
+        return begun;
+    }
+
+    /// Before a query that is its whole transaction, or the first of a read-only one: begins that on a stale snapshot,
+    /// if the session allows it and there is one with the schema that the query was bound against.
+    public void beginStaleIfAllowed(Schema bound) {
+        if (active.hasSnapshot() || !isStaleAllowed() || bound.temporaryNamespace() != null) {
+            return;
+        }
+        NodeTransactions.Stale stale = manager.beginStale(stalenessNanosMax());
+        if (stale == null) {
+            return;
+        }
+        block.startImplicit();
+        active.set(stale.transaction());
+        if (schemas.store().version(stale.transaction()) == bound.version()) {
+            guard.fixConfirmed(bound.catalog());
+            active.setSnapshot(Snapshot.STALE, stale.lagNanos());
+            isUnused = true;
+        } else {
+            active.set(null);
+            stale.transaction().rollback();
+        }
+    }
+
+    /// Catches up with schema changes that this node may have missed. That needs other nodes, so not while it may
+    /// read stale data without them.
+    public void refreshSchema() {
+        if (active.readLagNanos() == 0
+                && !(isStaleAllowed() && manager.staleLagNanos() <= stalenessNanosMax())) {
+            schemas.refresh();
+        }
+    }
+
+    private boolean isStaleAllowed() {
+        return settings.forStatements().readConsistency() == ReadConsistency.STALE;
+    }
+
+    private long stalenessNanosMax() {
+        return settings.forStatements().stalenessMillisMax() * 1_000_000;
+    }
+
+    /// Whether a statement that reads one row may read its newest version, instead of a snapshot's.
+    public boolean mayReadNewest() {
+        return active.isolation() == Isolation.READ_COMMITTED
+                && settings.forStatements().readConsistency() == ReadConsistency.LEADER
+                && block.level() != Level.READING_ROUTINE
+                && !isDelegate();
+    }
+
+    /// Begins the transaction at a snapshot whose schema is `catalog`.
+    ///
+    /// @param isPast whether it comes from AS OF SYSTEM TIME
+    public void beginAt(Timestamp at, Catalog catalog, boolean isPast) {
+        Check.that(!active.hasSnapshot(), "a snapshot is chosen before the first query");
+        allowFollowerReads(adopt(manager.beginAt(options(false, active.lockMode()), at)));
+        guard.fixConfirmed(catalog);
+        active.setSnapshot(isPast ? Snapshot.AS_OF : Snapshot.IMPORTED, 0);
+    }
+
+    /// Closing it resumes the session's own transaction.
+    public interface Suspension extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /// Sets the running transaction aside. Statements run as after BEGIN AS OF SYSTEM TIME until the result is closed.
+    ///
+    /// @param catalog that of the reader's snapshot
+    public Suspension readPast(InternalTransaction reader, Catalog catalog) {
+        Runnable resumeOwn = active.suspend(reader);
+        boolean wasUnused = isUnused;
+        Runnable resumeGuard = guard.suspend(catalog);
+
+        return () -> {
+            resumeGuard.run();
+            resumeOwn.run();
+            isUnused = wasUnused;
+        };
+    }
+
+    InternalTransaction open() {
+        active.applyLockTimeout();
+        if (active.hasSnapshot()) {
+            return active.require();
+        }
+        TransactionOptions options = options(false, active.lockMode());
+        return allowFollowerReads(
+                adopt(delegated == null ? manager.begin(options) : delegated.apply(options)));
+    }
+
+    private InternalTransaction adopt(InternalTransaction begun) {
+        block.startImplicit();
+        isUnused = true;
+        activate(begun);
+        return begun;
+    }
+
+    private InternalTransaction allowFollowerReads(InternalTransaction begun) {
+        begun.setFollowerReads(
+                settings.forStatements().readConsistency() != ReadConsistency.LEADER);
+        return begun;
+    }
+
+    private void activate(InternalTransaction begun) {
+        active.set(begun);
+        locks.runs(begun);
+        if (active.isolation() == Isolation.SERIALIZABLE && !active.isReadOnly()) {
+            begun.excludeFromValidation(CATALOG);
+            guard.pinReads();
+        }
+    }
+
+    private void fixSchema(Schema bound) {
+        if (active.isolation() != Isolation.READ_COMMITTED) {
+            guard.fix(bound.catalog());
+        }
+    }
+
+    private TransactionOptions options(boolean autocommit, LockMode mode) {
+        long lockTimeoutMillis = settings.forStatements().lockTimeoutMillis();
+        if (active.isReadOnly() && visibleSchema.schema().temporaryNamespace() != null) {
+            // It may write temporary tables, which nobody else sees, so nothing needs validation.
+            Isolation weaker =
+                    active.isolation() == Isolation.SERIALIZABLE
+                            ? Isolation.REPEATABLE_READ
+                            : active.isolation();
+            return new TransactionOptions(weaker, mode, false, autocommit, lockTimeoutMillis);
+        }
+        return new TransactionOptions(
+                active.isolation(), mode, active.isReadOnly(), autocommit, lockTimeoutMillis);
+    }
+
+    /// Whether a delegate could stand in for the session: it sees the same shared objects and rows, and needs no lock that
+    /// conflicts with the session's.
+    public boolean mayForward(Schema bound) {
+        Catalog now = schemas.catalog();
+        return settings.forStatements().readConsistency() == ReadConsistency.LEADER
+                && !active.readsPast()
+                && !active.hasChosenSnapshot()
+                && !settings.forStatements().isReplica()
+                && !block.isInRoutine()
+                && !active.changesSchema()
+                && !guard.hasAdvanced()
+                && bound.catalog() == now
+                && !temporary.hasCachingSequence()
+                && schemas.leases().isLeased(now)
+                && !schemas.mayHaveBlockedTables(now)
+                && locks.holdsOnlyWeakTableLocks();
+    }
+
+    /// The root of forwarded statements. It draws no timestamp.
+    public InternalTransaction forLeaves(Schema bound) {
+        InternalTransaction open = open();
+        if (isUnused && !guard.isFixed()) {
+            fixSchema(bound);
+        }
+        return open;
+    }
+
+    /// The transaction has adopted a leaf, which has checked the schema at its snapshot.
+    public void adoptedLeaf(Schema bound) {
+        isUnused = false;
+        if (guard.isFixed()) {
+            guard.fixConfirmed(bound.catalog());
+        }
+    }
+
+    /// Makes this the state of a delegate, whose next transaction comes from `source`.
+    public void delegateTo(Function<TransactionOptions, InternalTransaction> source) {
+        delegated = source;
+    }
+
+    public boolean isDelegate() {
+        return delegated != null;
+    }
+}
