@@ -225,7 +225,8 @@ public final class MemoryStore implements TransactionManager {
 
         @Override
         public void restartStatement() {
-            throw new UnsupportedOperationException("nothing conflicts here");
+            writes = new TreeMap<>(atStatement);
+            nested = new TreeMap<>();
         }
 
         @Override
