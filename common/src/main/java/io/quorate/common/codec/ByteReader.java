@@ -52,6 +52,19 @@ public final class ByteReader {
         return source.getLong(position - 8);
     }
 
+    public double getDouble() {
+        return Double.longBitsToDouble(getLong());
+    }
+
+    /// Consumes the next byte if there is one and it has this value.
+    public boolean skipIf(int value) {
+        boolean matches = remaining() > 0 && (source.get(position) & 0xff) == value;
+        if (matches) {
+            position++;
+        }
+        return matches;
+    }
+
     public long getVarLong() {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {

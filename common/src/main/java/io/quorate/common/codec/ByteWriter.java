@@ -55,6 +55,10 @@ public final class ByteWriter {
         length += 8;
     }
 
+    public void putDouble(double value) {
+        putLong(Double.doubleToLongBits(value));
+    }
+
     /// LEB128 of a number that is usually small and never negative; a negative one takes ten bytes.
     public void putVarLong(long value) {
         reserve(varLongBytes(value));

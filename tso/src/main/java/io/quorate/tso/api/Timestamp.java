@@ -1,9 +1,11 @@
 package io.quorate.tso.api;
 
+import io.quorate.common.codec.Fixed;
+
 /// A moment in the one order of the cluster: 46 bits of milliseconds since 1970, then 18 logical
 /// bits. The oracle hands out even values only; a commit timestamp that a region computes by itself is
 /// odd, so the two never meet.
-public record Timestamp(long value) implements Comparable<Timestamp> {
+public record Timestamp(@Fixed long value) implements Comparable<Timestamp> {
     public static final int LOGICAL_BITS = 18;
 
     /// How far [#ordinal] advances in a millisecond.
