@@ -7,7 +7,7 @@ import io.quorate.raftstore.founding.Archive;
 import io.quorate.raftstore.founding.Charter;
 import io.quorate.raftstore.founding.ClusterEnv;
 import io.quorate.raftstore.founding.Founder;
-import io.quorate.raftstore.founding.FoundingService;
+import io.quorate.raftstore.founding.Question;
 import java.util.List;
 import java.util.function.IntSupplier;
 
@@ -39,7 +39,7 @@ public record Founding(Env env, List<NodeId> firstVoters) {
 
     private static Founding await(Env env, List<NodeId> nodes, int votersMax, IntSupplier version) {
         Archive archive = new Archive(env, nodes);
-        env.network().serve(FoundingService.SERVICE, (_, question) -> archive.answer(question));
+        env.network().serve(Question.SERVICE, (_, question) -> archive.answer(question));
         Charter charter = new Founder(env, nodes, votersMax, archive).find();
         return new Founding(
                 ClusterEnv.of(env, charter, version),

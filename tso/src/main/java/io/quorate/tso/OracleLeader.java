@@ -1,6 +1,7 @@
 package io.quorate.tso;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -13,7 +14,6 @@ import io.quorate.tso.batch.SharedRounds;
 import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.meta.MetaCommand;
-import io.quorate.tso.meta.MetaCommands;
 import io.quorate.tso.meta.MetaResult;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
@@ -228,7 +228,7 @@ final class OracleLeader {
                         ? new MetaCommand.RaiseLimitAt(limitMillis, sample)
                         : new MetaCommand.RaiseLimit(limitMillis);
         replica.group()
-                .propose(inTerm, MetaCommands.encode(command))
+                .propose(inTerm, Codecs.encode(MetaCommand.CODEC, command))
                 .whenDone(result -> mine.complete(limitRaised(inTerm, result)));
         return mine;
     }
@@ -269,7 +269,7 @@ final class OracleLeader {
         }
         ProposeResult proposed =
                 replica.group()
-                        .propose(leading, MetaCommands.encode(command))
+                        .propose(leading, Codecs.encode(MetaCommand.CODEC, command))
                         .await(env, PATIENCE_NANOS);
         return switch (proposed) {
             case null -> new TsoReply.TryAgain("no majority answered in time");
@@ -285,7 +285,7 @@ final class OracleLeader {
     @Nullable MetaResult applyIn(long term, MetaCommand command) {
         ProposeResult proposed =
                 replica.group()
-                        .propose(term, MetaCommands.encode(command))
+                        .propose(term, Codecs.encode(MetaCommand.CODEC, command))
                         .await(env, PATIENCE_NANOS);
         return proposed instanceof ProposeResult.Applied(_, _, MetaResult result) ? result : null;
     }

@@ -1,5 +1,6 @@
 package io.quorate.server.backup;
 
+import io.quorate.common.codec.Fixed;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.storage.Folder;
@@ -26,7 +27,7 @@ public final class BackupRotation {
     private final LongSupplier random;
 
     /// A finished backup.
-    public record Taken(long id, Timestamp at, String folder) {}
+    public record Taken(@Fixed long id, Timestamp at, String folder) {}
 
     /// @param random gives the ids of backups
     public BackupRotation(JobContext context, BackupLocation location, LongSupplier random) {

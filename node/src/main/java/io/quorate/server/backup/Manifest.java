@@ -3,11 +3,13 @@ package io.quorate.server.backup;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Fixed;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param blocks in key order
 /// @param clocks null if the cluster recorded none; such a manifest is written in version 1
 record Manifest(
-        long id,
-        long parent,
+        @Fixed long id,
+        @Fixed long parent,
         Timestamp since,
         Timestamp at,
         long nextId,
@@ -31,13 +33,17 @@ record Manifest(
         @Nullable ClockHistory clocks) {
     private static final ByteSlice MAGIC = ByteSlice.utf8("QBKM");
     private static final int VERSION = 2;
+    private static final Codec<Manifest> WITHOUT_CLOCKS =
+            Codecs.record(Manifest.class).without("clocks", null);
+    private static final Codec<Manifest> WITH_CLOCKS =
+            Codecs.record(Manifest.class).with("clocks", Codecs.of(ClockHistory.class));
 
     /// A stored page in a data file. Its keys belong to one index, or to the catalog.
     record Block(
             int file,
             long offset,
             int storedBytes,
-            int checksum,
+            @Fixed int checksum,
             int pageBytes,
             int versions,
             ByteSlice first,
@@ -70,25 +76,7 @@ record Manifest(
         ByteWriter out = new ByteWriter();
         out.putRaw(MAGIC);
         out.putByte(clocks == null ? 1 : VERSION);
-        out.putLong(id);
-        out.putLong(parent);
-        out.putLong(since.value());
-        out.putLong(at.value());
-        out.putVarLong(nextId);
-        out.putVarInt(blocks.size());
-        for (Block block : blocks) {
-            out.putVarInt(block.file);
-            out.putVarLong(block.offset);
-            out.putVarInt(block.storedBytes);
-            out.putInt(block.checksum);
-            out.putVarInt(block.pageBytes);
-            out.putVarInt(block.versions);
-            out.putBytes(block.first);
-            out.putBytes(block.last);
-        }
-        if (clocks != null) {
-            clocks.write(out);
-        }
+        (clocks == null ? WITHOUT_CLOCKS : WITH_CLOCKS).write(this, out);
         out.putInt(DataFile.checksum(out.backingArray(), out.length()));
         return out.intoSlice();
     }
@@ -108,26 +96,7 @@ record Manifest(
             throw new CorruptBytes(
                     "has version " + version + ", and this release reads up to version " + VERSION);
         }
-        long id = in.getLong();
-        long parent = in.getLong();
-        Timestamp since = new Timestamp(in.getLong());
-        Timestamp at = new Timestamp(in.getLong());
-        long nextId = in.getVarLong();
-        List<Block> blocks = new ArrayList<>();
-        for (int left = in.getCount(); left > 0; left--) {
-            blocks.add(
-                    new Block(
-                            in.getVarInt(),
-                            in.getVarLong(),
-                            in.getVarInt(),
-                            in.getInt(),
-                            in.getVarInt(),
-                            in.getVarInt(),
-                            in.getBytes(),
-                            in.getBytes()));
-        }
-        ClockHistory clocks = version >= 2 ? ClockHistory.read(in) : null;
-        in.expectEnd();
-        return new Manifest(id, parent, since, at, nextId, blocks, clocks);
+        return Codecs.decode(
+                version == 1 ? WITHOUT_CLOCKS : WITH_CLOCKS, in.getRaw(in.remaining()));
     }
 }

@@ -3,10 +3,10 @@ package io.quorate.server.monitor;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.OwnCodec;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.metrics.Latency;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -16,12 +16,20 @@ import java.util.List;
 record NodeLoad(long connections, List<Second> seconds) {
     /// The request is the number of seconds wanted (docs/internals/rpc.md).
     static final Service<Integer, NodeLoad> SERVICE =
-            new Service<>("load", new Requests(), new Replies());
-
-    private static final int VERSION = 1;
+            new Service<>(
+                    "load",
+                    Codecs.versioned(1, Integer.class),
+                    Codecs.versioned(1, NodeLoad.class));
 
     /// @param statements by bucket of [Latency]
+    @OwnCodec
     record Second(long[] statements, long errors) {
+        static final Codec<Second> CODEC =
+                Codecs.record(Second.class)
+                        .with(
+                                "statements",
+                                Codecs.of(NodeLoad::writeBuckets, NodeLoad::readBuckets));
+
         static Second idle() {
             return new Second(new long[Latency.BUCKETS], 0);
         }
@@ -45,50 +53,13 @@ record NodeLoad(long connections, List<Second> seconds) {
         }
     }
 
-    private static final class Requests implements Codec<Integer> {
-        @Override
-        public void write(Integer seconds, ByteWriter out) {
-            out.putByte(VERSION);
-            out.putVarInt(seconds);
-        }
-
-        @Override
-        public Integer read(ByteReader in) {
-            expectVersion(in);
-            return in.getVarInt();
-        }
+    private static void writeBuckets(long[] buckets, ByteWriter out) {
+        Arrays.stream(buckets).forEach(out::putVarLong);
     }
 
-    private static final class Replies implements Codec<NodeLoad> {
-        @Override
-        public void write(NodeLoad load, ByteWriter out) {
-            out.putByte(VERSION);
-            out.putVarLong(load.connections());
-            out.putVarInt(load.seconds().size());
-            for (Second second : load.seconds()) {
-                Arrays.stream(second.statements()).forEach(out::putVarLong);
-                out.putVarLong(second.errors());
-            }
-        }
-
-        @Override
-        public NodeLoad read(ByteReader in) {
-            expectVersion(in);
-            long connections = in.getVarLong();
-            List<Second> seconds = new ArrayList<>();
-            for (int left = in.getCount(); left > 0; left--) {
-                long[] statements = new long[Latency.BUCKETS];
-                Arrays.setAll(statements, _ -> in.getVarLong());
-                seconds.add(new Second(statements, in.getVarLong()));
-            }
-            return new NodeLoad(connections, seconds);
-        }
-    }
-
-    private static void expectVersion(ByteReader in) {
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw new CorruptBytes("a message about load of version " + version);
-        }
+    private static long[] readBuckets(ByteReader in) {
+        long[] buckets = new long[Latency.BUCKETS];
+        Arrays.setAll(buckets, _ -> in.getVarLong());
+        return buckets;
     }
 }

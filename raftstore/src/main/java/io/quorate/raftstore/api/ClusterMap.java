@@ -2,6 +2,9 @@ package io.quorate.raftstore.api;
 
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.OwnCodec;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
@@ -17,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// @param id a random number that tells this cluster from others of the same name; 0 at revision 0
 /// @param revision grows with each change; 0 for a list of nodes that was not replicated
 /// @param version the active cluster version: every member understands its messages and formats
+@OwnCodec
 public record ClusterMap(long id, long revision, int version, SortedMap<NodeId, NodeRecord> nodes) {
+    static final Codec<ClusterMap> CODEC = Codecs.of(ClusterMap::write, ClusterMap::read);
+
     public static final ClusterMap EMPTY = of(List.of());
 
     public ClusterMap {

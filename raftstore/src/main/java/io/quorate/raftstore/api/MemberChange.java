@@ -1,6 +1,7 @@
 package io.quorate.raftstore.api;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.FirstCode;
 import io.quorate.common.env.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ public record MemberChange(List<Part> parts) {
     public record Part(Kind kind, NodeId node) {}
 
     /// A learner replicates without voting; a voter that becomes a learner votes no more.
+    @FirstCode(1)
     public enum Kind {
         ADD_LEARNER,
         ADD_VOTER,

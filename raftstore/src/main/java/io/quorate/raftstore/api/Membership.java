@@ -1,11 +1,9 @@
 package io.quorate.raftstore.api;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.OwnCodec;
 import io.quorate.common.env.NodeId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -16,6 +14,7 @@ import java.util.TreeSet;
 /// @param learners who replicates without voting
 /// @param learnersNext voters of the old set that become learners when it is left
 /// @param autoLeave whether the leader leaves the old set behind by itself
+@OwnCodec
 public record Membership(
         List<NodeId> voters,
         List<NodeId> outgoing,
@@ -27,7 +26,8 @@ public record Membership(
     public static final Membership EMPTY = ofVoters(List.of());
 
     /// The bytes: a version, then each list as a count and its ids, then whether to leave.
-    public static final Codec<Membership> CODEC = new Bytes();
+    public static final Codec<Membership> CODEC =
+            Codecs.versioned(1, Codecs.record(Membership.class));
 
     public Membership {
         voters = voters.stream().sorted().toList();
@@ -66,42 +66,5 @@ public record Membership(
         all.addAll(learners);
         all.addAll(learnersNext);
         return List.copyOf(all);
-    }
-
-    private static final class Bytes implements Codec<Membership> {
-        private static final int VERSION = 1;
-
-        @Override
-        public void write(Membership members, ByteWriter out) {
-            out.putByte(VERSION);
-            for (List<NodeId> list :
-                    List.of(
-                            members.voters,
-                            members.outgoing,
-                            members.learners,
-                            members.learnersNext)) {
-                out.putVarInt(list.size());
-                list.forEach(node -> out.putVarInt(node.value()));
-            }
-            out.putBoolean(members.autoLeave);
-        }
-
-        @Override
-        public Membership read(ByteReader in) {
-            int version = in.getByte();
-            if (version != VERSION) {
-                throw new CorruptBytes("members of version " + version);
-            }
-            return new Membership(nodes(in), nodes(in), nodes(in), nodes(in), in.getBoolean());
-        }
-
-        private static List<NodeId> nodes(ByteReader in) {
-            int count = in.getCount();
-            List<NodeId> nodes = new ArrayList<>(count);
-            for (int i = 0; i < count; i++) {
-                nodes.add(new NodeId(in.getVarInt()));
-            }
-            return nodes;
-        }
     }
 }

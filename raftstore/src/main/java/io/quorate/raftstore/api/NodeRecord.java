@@ -2,7 +2,7 @@ package io.quorate.raftstore.api;
 
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
 import java.util.Locale;
@@ -45,21 +45,10 @@ public record NodeRecord(
     }
 
     public void write(ByteWriter out) {
-        out.putVarInt(id.value());
-        out.putString(address);
-        out.putString(zone);
-        out.putByte(state.ordinal());
-        versions.write(out);
+        Codecs.of(NodeRecord.class).write(this, out);
     }
 
     public static NodeRecord read(ByteReader in) {
-        NodeId id = new NodeId(in.getVarInt());
-        String address = in.getString();
-        String zone = in.getString();
-        int state = in.getByte();
-        if (state >= State.values().length) {
-            throw new CorruptBytes("unknown node state " + state);
-        }
-        return new NodeRecord(id, address, zone, State.values()[state], VersionRange.read(in));
+        return Codecs.of(NodeRecord.class).read(in);
     }
 }

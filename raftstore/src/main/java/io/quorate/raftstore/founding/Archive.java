@@ -1,8 +1,8 @@
 package io.quorate.raftstore.founding;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Disk;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
@@ -39,7 +39,7 @@ public final class Archive {
             // Says so if the directory is not fit for a node, or in use.
             env.disk().lock(DIRECTORY + "/LOCK").close();
             ByteSlice found = file.read();
-            notes = found == null ? begin(nodes) : Notes.read(new ByteReader(found));
+            notes = found == null ? begin(nodes) : Codecs.decode(Notes.CODEC, found);
             if (found == null) {
                 save(notes);
             }
@@ -51,7 +51,7 @@ public final class Archive {
     /// The id of the charter on the disk of a node that is not running; 0 if it has none.
     public static long charterOn(Disk disk) throws IOException {
         ByteSlice found = fileOn(disk).read();
-        Charter charter = found == null ? null : Notes.read(new ByteReader(found)).charter();
+        Charter charter = found == null ? null : Codecs.decode(Notes.CODEC, found).charter();
         return charter == null ? 0 : charter.id();
     }
 
@@ -59,7 +59,7 @@ public final class Archive {
     public static void foundAlone(Disk disk, NodeId node, long charterId) throws IOException {
         Charter charter = new Charter(charterId, new TreeMap<>(Map.of(node, charterId)));
         ByteWriter out = new ByteWriter();
-        new Notes(charterId, Ballot.NONE, null, charter).write(out);
+        Notes.CODEC.write(new Notes(charterId, Ballot.NONE, null, charter), out);
         fileOn(disk).replace(out);
     }
 
@@ -116,7 +116,7 @@ public final class Archive {
 
     private void save(Notes toSave) throws IOException {
         ByteWriter out = new ByteWriter();
-        toSave.write(out);
+        Notes.CODEC.write(toSave, out);
         file.replace(out);
     }
 

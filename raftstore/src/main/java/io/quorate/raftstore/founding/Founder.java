@@ -163,7 +163,7 @@ public final class Founder {
                                                 env.network()
                                                         .call(
                                                                 node,
-                                                                FoundingService.SERVICE,
+                                                                Question.SERVICE,
                                                                 question,
                                                                 ANSWER_NANOS)));
             }

@@ -1,8 +1,8 @@
 package io.quorate.raftstore.founding;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Fixed;
 import io.quorate.raftstore.founding.Answer.Agreed;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// @param promised it takes part in no attempt before this one
 /// @param agreed the last charter it agreed to, decided or not
 /// @param charter how the cluster was founded; null while that is not known here
-record Notes(long disk, Ballot promised, @Nullable Agreed agreed, @Nullable Charter charter) {
-    private static final int VERSION = 1;
+record Notes(
+        @Fixed long disk, Ballot promised, @Nullable Agreed agreed, @Nullable Charter charter) {
+    static final Codec<Notes> CODEC = Codecs.versioned(1, Notes.class);
 
     /// What an answer leaves behind: it may be given once `notes` are durable.
     record Reply(Notes notes, Answer answer) {}
@@ -46,35 +47,5 @@ record Notes(long disk, Ballot promised, @Nullable Agreed agreed, @Nullable Char
                             new Notes(disk, promised, agreed, decided),
                             new Answer.Founded(decided));
         };
-    }
-
-    void write(ByteWriter out) {
-        out.putByte(VERSION);
-        out.putLong(disk);
-        promised.write(out);
-        out.putBoolean(agreed != null);
-        if (agreed != null) {
-            agreed.ballot().write(out);
-            agreed.charter().write(out);
-        }
-        out.putBoolean(charter != null);
-        if (charter != null) {
-            charter.write(out);
-        }
-    }
-
-    static Notes read(ByteReader in) {
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw new CorruptBytes("notes of the founding of version " + version);
-        }
-        Notes notes =
-                new Notes(
-                        in.getLong(),
-                        Ballot.read(in),
-                        in.getBoolean() ? new Agreed(Ballot.read(in), Charter.read(in)) : null,
-                        in.getBoolean() ? Charter.read(in) : null);
-        in.expectEnd();
-        return notes;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.raftstore.internal;
 
+import io.quorate.common.codec.OneByte;
 import io.quorate.raftstore.api.NodeStatus;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ public record NodeHealth(
     ///
     /// @param cpuPercent of the processors that the node may use, by its own process
     /// @param diskPercent of its capacity to read from disk or to apply log entries, whichever is greater
-    public record Use(int cpuPercent, int diskPercent) {}
+    public record Use(@OneByte int cpuPercent, @OneByte int diskPercent) {}
 
     /// The order is that of the bytes in messages.
     public enum State {

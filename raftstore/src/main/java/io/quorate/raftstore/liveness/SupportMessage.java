@@ -1,9 +1,7 @@
 package io.quorate.raftstore.liveness;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.Codec;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Fixed;
 import io.quorate.common.env.Network;
 
 /// What two stores say to each other about their support. A *life* is the time from one start of a store
@@ -15,35 +13,7 @@ import io.quorate.common.env.Network;
 /// @param answer whether this answers, rather than asks for support
 /// @param epoch in an answer: at which the asker is supported; zero if it is not
 public record SupportMessage(
-        long life, long knownLife, long askedNanos, boolean answer, long epoch) {
+        long life, long knownLife, @Fixed long askedNanos, boolean answer, long epoch) {
     public static final Network.Topic<SupportMessage> TOPIC =
-            new Network.Topic<>("store-support", new Bytes());
-
-    private static final class Bytes implements Codec<SupportMessage> {
-        private static final int VERSION = 1;
-
-        @Override
-        public void write(SupportMessage message, ByteWriter out) {
-            out.putByte(VERSION);
-            out.putVarLong(message.life);
-            out.putVarLong(message.knownLife);
-            out.putLong(message.askedNanos);
-            out.putBoolean(message.answer);
-            out.putVarLong(message.epoch);
-        }
-
-        @Override
-        public SupportMessage read(ByteReader in) {
-            int version = in.getByte();
-            if (version != VERSION) {
-                throw new CorruptBytes("store support of version " + version);
-            }
-            return new SupportMessage(
-                    in.getVarLong(),
-                    in.getVarLong(),
-                    in.getLong(),
-                    in.getBoolean(),
-                    in.getVarLong());
-        }
-    }
+            new Network.Topic<>("store-support", Codecs.versioned(1, SupportMessage.class));
 }

@@ -1,14 +1,11 @@
 package io.quorate.raftstore.placement;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
-import io.quorate.common.codec.VersionedFields;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +14,11 @@ final class HealthWire {
     static final Network.Service<Question, Answer> HEALTH =
             new Network.Service<>(
                     "store-health",
-                    new VersionedFields<>("a health question", 1, Question::write, Question::read),
-                    new VersionedFields<>("a health answer", 1, Answer::write, Answer::read));
+                    Codecs.versioned(1, Question.class),
+                    Codecs.versioned(1, Answer.class));
 
-    private static final VersionedFields<List<GroupId>> GROUPS =
-            new VersionedFields<>(
-                    "a list of groups", 1, HealthWire::writeGroups, HealthWire::readGroups);
+    private static final Codec<List<GroupId>> GROUPS =
+            Codecs.versioned(1, Codecs.list(GroupId.class));
 
     /// Answers with those of the given groups that the node leads with a majority.
     static final Network.Service<List<GroupId>, List<GroupId>> LED =
@@ -31,15 +27,7 @@ final class HealthWire {
     private HealthWire() {}
 
     /// @param wantsState false from a recovering node, whose question must not cause further ones
-    record Question(boolean wantsState) {
-        void write(ByteWriter out) {
-            out.putBoolean(wantsState);
-        }
-
-        static Question read(ByteReader in) {
-            return new Question(in.getBoolean());
-        }
-    }
+    record Question(boolean wantsState) {}
 
     /// @param callerLags whether a group that the answering node leads cannot count on the caller
     /// @param leaderless the groups in which the node votes and sees no leader with a majority
@@ -49,54 +37,5 @@ final class HealthWire {
             boolean callerLags,
             NodeHealth.Use use,
             List<GroupId> leaderless,
-            NodeHealth.@Nullable Host host) {
-        void write(ByteWriter out) {
-            out.putByte(state.ordinal());
-            out.putVarInt(underReplicated);
-            out.putBoolean(callerLags);
-            out.putByte(use.cpuPercent());
-            out.putByte(use.diskPercent());
-            writeGroups(leaderless, out);
-            out.putBoolean(host != null);
-            if (host != null) {
-                out.putString(host.release());
-                out.putVarInt(host.connections());
-                out.putVarLong(host.memoryBytes());
-                out.putVarLong(host.memoryBytesMax());
-                out.putVarLong(host.diskFreeBytes());
-            }
-        }
-
-        static Answer read(ByteReader in) {
-            int state = in.getByte();
-            if (state >= State.values().length) {
-                throw new CorruptBytes("unknown node health " + state);
-            }
-            return new Answer(
-                    State.values()[state],
-                    in.getVarInt(),
-                    in.getBoolean(),
-                    new NodeHealth.Use(in.getByte(), in.getByte()),
-                    readGroups(in),
-                    in.getBoolean() ? readHost(in) : null);
-        }
-    }
-
-    private static NodeHealth.Host readHost(ByteReader in) {
-        return new NodeHealth.Host(
-                in.getString(), in.getVarInt(), in.getVarLong(), in.getVarLong(), in.getVarLong());
-    }
-
-    private static void writeGroups(List<GroupId> groups, ByteWriter out) {
-        out.putVarInt(groups.size());
-        groups.forEach(group -> out.putVarLong(group.value()));
-    }
-
-    private static List<GroupId> readGroups(ByteReader in) {
-        List<GroupId> groups = new ArrayList<>();
-        for (int left = in.getCount(); left > 0; left--) {
-            groups.add(new GroupId(in.getVarLong()));
-        }
-        return groups;
-    }
+            NodeHealth.@Nullable Host host) {}
 }

@@ -1,9 +1,6 @@
 package io.quorate.raftstore.wire;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.Codec;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network;
 import io.quorate.raftstore.api.GroupId;
 
@@ -12,24 +9,5 @@ import io.quorate.raftstore.api.GroupId;
 /// acknowledged something, has to take the sender out of the group first.
 public record Newcomer(GroupId group) {
     public static final Network.Topic<Newcomer> TOPIC =
-            new Network.Topic<>("raft-newcomer", new Bytes());
-
-    private static final class Bytes implements Codec<Newcomer> {
-        private static final int VERSION = 1;
-
-        @Override
-        public void write(Newcomer newcomer, ByteWriter out) {
-            out.putByte(VERSION);
-            out.putVarLong(newcomer.group.value());
-        }
-
-        @Override
-        public Newcomer read(ByteReader in) {
-            int version = in.getByte();
-            if (version != VERSION) {
-                throw new CorruptBytes("a newcomer of version " + version);
-            }
-            return new Newcomer(new GroupId(in.getVarLong()));
-        }
-    }
+            new Network.Topic<>("raft-newcomer", Codecs.versioned(1, Newcomer.class));
 }

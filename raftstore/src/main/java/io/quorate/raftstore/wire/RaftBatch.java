@@ -1,5 +1,6 @@
 package io.quorate.raftstore.wire;
 
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network;
 import io.quorate.raftstore.raft.message.Entry;
 import io.quorate.raftstore.raft.message.Message;
@@ -9,7 +10,7 @@ import java.util.List;
 /// All that one store has to say to another at one time, for any number of groups.
 public record RaftBatch(List<GroupMessages> groups) {
     public static final Network.Topic<RaftBatch> TOPIC =
-            new Network.Topic<>("raft", new RaftBatchCodec());
+            new Network.Topic<>("raft", Codecs.versioned(1, RaftBatch.class));
 
     /// An upper estimate for a message without its entries.
     private static final int MESSAGE_BYTES = 128;

@@ -1,6 +1,11 @@
 package io.quorate.raftstore.wire;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.OwnCodec;
+import io.quorate.common.codec.Tag;
 import io.quorate.common.env.Network;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.message.Message;
@@ -11,7 +16,9 @@ import java.util.zip.CRC32C;
 public sealed interface SnapshotRequest {
     Network.Service<SnapshotRequest, SnapshotReply> SERVICE =
             new Network.Service<>(
-                    "raft-snapshot", new SnapshotRequestCodec(), new SnapshotReplyCodec());
+                    "raft-snapshot",
+                    Codecs.versioned(1, SnapshotRequest.class),
+                    Codecs.versioned(1, SnapshotReply.class));
 
     /// Which snapshot: a group's state as of one entry.
     Key key();
@@ -20,7 +27,12 @@ public sealed interface SnapshotRequest {
     record Key(GroupId group, long index, long term) {}
 
     /// Says what is coming; `install` is stepped once all of it has come.
+    @Tag(1)
+    @OwnCodec
     record Offer(GroupId group, Message.InstallSnapshot install) implements SnapshotRequest {
+        static final Codec<Offer> CODEC =
+                Codecs.record(Offer.class).with("install", MessageCodec.INSTALL);
+
         @Override
         public Key key() {
             return new Key(group, install.snapshot().index(), install.snapshot().term());
@@ -28,7 +40,9 @@ public sealed interface SnapshotRequest {
     }
 
     /// A part of the content, from `offset` on.
-    record Chunk(Key key, long offset, int checksum, ByteSlice data) implements SnapshotRequest {
+    @Tag(2)
+    record Chunk(Key key, long offset, @Fixed int checksum, ByteSlice data)
+            implements SnapshotRequest {
         public static Chunk of(Key key, long offset, ByteSlice data) {
             return new Chunk(key, offset, checksumOf(key, offset, data), data);
         }
@@ -39,6 +53,7 @@ public sealed interface SnapshotRequest {
     }
 
     /// The content ends at `bytes`.
+    @Tag(3)
     record Finish(Key key, long bytes) implements SnapshotRequest {}
 
     /// CRC32C of a chunk and of where it belongs, so that neither can be taken for another.

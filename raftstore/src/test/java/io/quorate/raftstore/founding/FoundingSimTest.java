@@ -131,7 +131,7 @@ class FoundingSimTest {
             found.remove(node);
             Archive archive = new Archive(env, nodes);
             archives.put(node, archive);
-            env.network().serve(FoundingService.SERVICE, (_, question) -> archive.answer(question));
+            env.network().serve(Question.SERVICE, (_, question) -> archive.answer(question));
             Charter charter = new Founder(env, nodes, VOTERS_MAX, archive).find();
             found.put(node, charter);
             charters.add(charter);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.membership.ConfState;
@@ -17,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RaftBatchCodecTest {
-    private static final RaftBatchCodec CODEC = new RaftBatchCodec();
+    private static final Codec<RaftBatch> CODEC = RaftBatch.TOPIC.messages();
 
     private static final List<Entry> ENTRIES =
             List.of(

@@ -36,7 +36,7 @@ class RaftBatchTest {
             List<GroupMessages> sent = new ArrayList<>();
             for (RaftBatch part : whole.split(2_500)) {
                 ByteWriter out = new ByteWriter();
-                new RaftBatchCodec().write(part, out);
+                RaftBatch.TOPIC.messages().write(part, out);
                 assertThat(out.length() <= 2_500 || flat(part).size() == 1)
                         .as("seed %d", seed)
                         .isTrue();

@@ -1,6 +1,9 @@
 package io.quorate.region.api;
 
+import io.quorate.common.codec.FirstCode;
+
 /// How the transaction of a prewritten lock gets its commit timestamp.
+@FirstCode(1)
 public enum CommitProtocol {
     /// From the oracle, after all prewrites. Readers may push it.
     TWO_PHASE,

@@ -1,6 +1,9 @@
 package io.quorate.region.api;
 
+import io.quorate.common.codec.FirstCode;
+
 /// What a lock record stands for.
+@FirstCode(1)
 public enum LockKind {
     PUT,
     DELETE,

@@ -1,6 +1,7 @@
 package io.quorate.region.api;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Tag;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -40,6 +41,7 @@ public sealed interface RegionRequest {
 
     /// Reads the front of each of several ranges, up to `limit` rows of it; they come in order and do not
     /// overlap. Goes no further once it has about `bytesMax` bytes. Answered by [RegionReply.Rows].
+    @Tag(19)
     record ScanEach(
             RegionHeader header,
             List<KeyRange> ranges,
@@ -70,6 +72,7 @@ public sealed interface RegionRequest {
     /// @param protocol with ASYNC the region chooses the locks' minimum commit timestamp in the same way
     /// @param secondaries for the primary's lock of an async commit: all other keys, in order
     /// @param waitMillis how long it waits for other transactions' locks before it answers with one
+    @Tag(3)
     record Prewrite(
             RegionHeader header,
             List<Mutation> mutations,
@@ -141,6 +144,7 @@ public sealed interface RegionRequest {
     /// without overlaps, and the first begins in the region. Answered by [RegionReply.Validated].
     ///
     /// @param resolved as of [Get]
+    @Tag(24)
     record Validate(
             RegionHeader header,
             List<KeyRange> spans,
@@ -160,6 +164,7 @@ public sealed interface RegionRequest {
     /// @param mode only locks and commits in a conflicting mode stand in the way
     /// @param upgraded the weaker lock that the transaction has on each key; if that was lost and somebody made use
     ///     of it, the answer is [KeyError.PessimisticLockNotFound]
+    @Tag(4)
     record PessimisticLock(
             RegionHeader header,
             List<ByteSlice> keys,
@@ -205,6 +210,7 @@ public sealed interface RegionRequest {
     /// [RegionReply.Done].
     ///
     /// @param keep the mode to which the locks are weakened instead; null to remove them
+    @Tag(5)
     record PessimisticRollback(
             RegionHeader header,
             List<ByteSlice> keys,
@@ -219,11 +225,13 @@ public sealed interface RegionRequest {
     }
 
     /// Second phase. Committing what is committed succeeds. Answered by [RegionReply.Done].
+    @Tag(6)
     record Commit(RegionHeader header, List<ByteSlice> keys, Timestamp start, Timestamp commit)
             implements RegionRequest {}
 
     /// Removes the locks and leaves rollback records, protected ones where `protect`. Answered by
     /// [RegionReply.Done], or by KeyError.Committed.
+    @Tag(7)
     record Rollback(RegionHeader header, List<ByteSlice> keys, Timestamp start, boolean protect)
             implements RegionRequest {}
 
@@ -231,6 +239,7 @@ public sealed interface RegionRequest {
     /// `now`, pushes it past `caller` if it goes on, and, with `rollbackIfMissing`, makes a missing
     /// primary impossible for ever. A decided state never changes. Answered by
     /// [RegionReply.Status].
+    @Tag(8)
     record CheckTxnStatus(
             RegionHeader header,
             ByteSlice primary,
@@ -256,6 +265,7 @@ public sealed interface RegionRequest {
     /// Asks whether keys of an async commit are prewritten. Answered by [RegionReply.Status]: *live* with the highest
     /// minimum commit timestamp if all are; *committed* or *rolled back* by a record; else *missing*, and the
     /// transaction will commit after `caller` if at all. With `rollbackIfMissing` it is rolled back instead.
+    @Tag(25)
     record CheckSecondaryLocks(
             RegionHeader header,
             List<ByteSlice> keys,
@@ -266,22 +276,26 @@ public sealed interface RegionRequest {
 
     /// Settles locks of decided transactions: committed at `commit`, or rolled back where that is
     /// null. Answered by [RegionReply.Done].
+    @Tag(9)
     record ResolveLock(
             RegionHeader header, List<ByteSlice> keys, Timestamp start, @Nullable Timestamp commit)
             implements RegionRequest {}
 
     /// As [ResolveLock], for all locks that the transaction has in a range, which must lie in the region:
     /// for as many as there is time for. Answered by [RegionReply.Resolved].
+    @Tag(17)
     record ResolveRange(
             RegionHeader header, KeyRange range, Timestamp start, @Nullable Timestamp commit)
             implements RegionRequest {}
 
     /// Prolongs a running transaction. Answered by [RegionReply.Done] or KeyError.LockNotFound.
+    @Tag(10)
     record TxnHeartbeat(RegionHeader header, ByteSlice primary, Timestamp start, long ttlMillis)
             implements RegionRequest {}
 
     /// The locks with a start timestamp up to `max` in a range, at most `limit` and about 1 MiB. Answered by
     /// [RegionReply.Locks].
+    @Tag(11)
     record ScanLocks(RegionHeader header, KeyRange range, Timestamp max, int limit)
             implements RegionRequest {}
 
@@ -290,17 +304,20 @@ public sealed interface RegionRequest {
     /// delete what only such reads would see. Ask for that only when no region has a lock of such a
     /// transaction left. With a `safePoint` of zero it only tells how things stand. Answered by
     /// [RegionReply.Collected].
+    @Tag(14)
     record Collect(RegionHeader header, Timestamp safePoint, boolean sweep)
             implements RegionRequest {}
 
     /// Deletes all versions in what of a range lies in the region. For keys of which nobody will ever ask
     /// again, after [Collect] with `sweep` at a time when that was so. Answered by
     /// [RegionReply.Collected].
+    @Tag(15)
     record Destroy(RegionHeader header, KeyRange range) implements RegionRequest {}
 
     /// Reads the first page of versions for a backup; the range must start in this region. Locks stand in the way as for a
     /// [Scan] at the query's `until`, and it is refused if versions after `since` may be gone. Answered by
     /// [RegionReply.Exported].
+    @Tag(26)
     record Export(RegionHeader header, VersionQuery query, List<Timestamp> resolved)
             implements RegionRequest {}
 
@@ -309,6 +326,7 @@ public sealed interface RegionRequest {
     ///
     /// @param page not empty, each key once, without deletions
     /// @param sent a recent timestamp; once the safe point has passed it, the request gets KeyError.TooOld
+    @Tag(27)
     record Ingest(RegionHeader header, VersionPage page, Timestamp start, Timestamp sent)
             implements RegionRequest {}
 
@@ -318,14 +336,17 @@ public sealed interface RegionRequest {
     /// @param isShared whether transactions write among the keys. If so, a lock refuses its row too, a row that is there
     ///     already counts as written, and the others are written whichever are refused. If not, `start` is this page's
     ///     alone, and the first refusal ends the request with nothing written
+    @Tag(28)
     record Load(RegionHeader header, LoadPage page, Timestamp start, boolean isShared)
             implements RegionRequest {}
 
     /// Cuts the region at keys in ascending order; the first part keeps the id. `newRegions` are the
     /// ids of the other parts. Answered by [RegionReply.Split].
+    @Tag(12)
     record Split(RegionHeader header, List<ByteSlice> at, List<RegionId> newRegions)
             implements RegionRequest {}
 
     /// Asks the leader to hand over. Answered by [RegionReply.Done] once asked.
+    @Tag(13)
     record TransferLeader(RegionHeader header, NodeId target) implements RegionRequest {}
 }

@@ -1,6 +1,9 @@
 package io.quorate.region.api;
 
+import io.quorate.common.codec.FirstCode;
+
 /// PostgreSQL's row lock modes, weakest first. Each conflicts with all that a weaker one conflicts with.
+@FirstCode(1)
 public enum RowLock {
     /// The row must stay and keep its key: what a foreign key needs.
     KEY_SHARE,

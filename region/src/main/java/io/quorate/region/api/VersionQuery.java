@@ -3,6 +3,7 @@ package io.quorate.region.api;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -28,16 +29,11 @@ public record VersionQuery(
     /// @param rest asks for what follows; null if nothing does
     public record Result(VersionPage page, @Nullable VersionQuery rest) {
         public void write(ByteWriter out) {
-            out.putBytes(page.bytes());
-            out.putBoolean(rest != null);
-            if (rest != null) {
-                rest.write(out);
-            }
+            Codecs.of(Result.class).write(this, out);
         }
 
         public static Result read(ByteReader in) {
-            return new Result(
-                    new VersionPage(in.getBytes()), in.getBoolean() ? VersionQuery.read(in) : null);
+            return Codecs.of(Result.class).read(in);
         }
     }
 
@@ -48,26 +44,10 @@ public record VersionQuery(
     }
 
     public void write(ByteWriter out) {
-        ByteSlice end = range.end();
-        out.putBytes(range.start());
-        out.putBoolean(end != null);
-        if (end != null) {
-            out.putBytes(end);
-        }
-        out.putLong(since.value());
-        out.putLong(until.value());
-        out.putBoolean(withBase);
-        out.putLong(firstUntil.value());
-        out.putVarInt(bytesMax);
+        Codecs.of(VersionQuery.class).write(this, out);
     }
 
     public static VersionQuery read(ByteReader in) {
-        return new VersionQuery(
-                new KeyRange(in.getBytes(), in.getBoolean() ? in.getBytes() : null),
-                new Timestamp(in.getLong()),
-                new Timestamp(in.getLong()),
-                in.getBoolean(),
-                new Timestamp(in.getLong()),
-                in.getVarInt());
+        return Codecs.of(VersionQuery.class).read(in);
     }
 }

@@ -1,8 +1,7 @@
 package io.quorate.region.codec;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.tso.api.Timestamp;
@@ -11,19 +10,5 @@ import io.quorate.tso.api.Timestamp;
 /// entry a replica must have applied to read the range at that timestamp. Answered by that index, or 0 if refused.
 public record ReadIndexRequest(Timestamp read, RegionHeader header, KeyRange range) {
     public static final Codec<ReadIndexRequest> CODEC =
-            new VersionedCodec<>(RegionCodecs.of(ReadIndexRequest::put, ReadIndexRequest::get));
-
-    private static void put(ReadIndexRequest request, ByteWriter out) {
-        RegionCodecs.putTime(request.read, out);
-        RegionCodecs.putRegionId(request.header.region(), out);
-        RegionCodecs.putEpoch(request.header.epoch(), out);
-        RegionCodecs.putRange(request.range, out);
-    }
-
-    private static ReadIndexRequest get(ByteReader in) {
-        return new ReadIndexRequest(
-                RegionCodecs.getTime(in),
-                new RegionHeader(RegionCodecs.getRegionId(in), RegionCodecs.getEpoch(in)),
-                RegionCodecs.getRange(in));
-    }
+            new VersionedCodec<>(Codecs.of(ReadIndexRequest.class));
 }

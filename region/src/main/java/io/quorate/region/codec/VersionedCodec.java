@@ -19,14 +19,11 @@ record VersionedCodec<T>(Codec<T> body) implements Codec<T> {
 
     @Override
     public T read(ByteReader in) {
-        expectVersion(in);
-        return body.read(in);
-    }
 
-    static void expectVersion(ByteReader in) {
         int version = in.getByte();
         if (version < VERSION || version > VersionRange.SUPPORTED.newest()) {
             throw new CorruptBytes("region message of version " + version);
         }
+        return body.read(in);
     }
 }

@@ -3,10 +3,10 @@ package io.quorate.region.merge;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
-import io.quorate.region.codec.RegionCodecs;
 import org.jspecify.annotations.Nullable;
 
 /// A region's replicated part in merges, as a pure state machine.
@@ -65,31 +65,6 @@ public record MergeState(
         return attempt == null ? this : with(new Attempt(attempt.source(), true));
     }
 
-    public void write(ByteWriter out) {
-        out.putBoolean(isManual);
-        out.putBoolean(attempt != null);
-        if (attempt != null) {
-            RegionCodecs.DESCRIPTOR.write(attempt.source(), out);
-            out.putBoolean(attempt.isAborted());
-        }
-        out.putBoolean(freeze != null);
-        if (freeze != null) {
-            out.putVarLong(freeze.target().value());
-            out.putVarLong(freeze.targetVersion());
-        }
-    }
-
-    public static MergeState read(ByteReader in) {
-        return new MergeState(
-                in.getBoolean(),
-                in.getBoolean()
-                        ? new Attempt(RegionCodecs.DESCRIPTOR.read(in), in.getBoolean())
-                        : null,
-                in.getBoolean()
-                        ? new MergeStep.Freeze(new RegionId(in.getVarLong()), in.getVarLong())
-                        : null);
-    }
-
     /// Another target may have frozen the region at the same version, after the first one was split.
     private boolean undoes(RegionId target, RegionEpoch madeFor, RegionEpoch current) {
         return freeze == null
@@ -99,5 +74,13 @@ public record MergeState(
 
     private MergeState with(@Nullable Attempt other) {
         return new MergeState(isManual, other, null);
+    }
+
+    public void write(ByteWriter out) {
+        Codecs.of(MergeState.class).write(this, out);
+    }
+
+    public static MergeState read(ByteReader in) {
+        return Codecs.of(MergeState.class).read(in);
     }
 }

@@ -3,6 +3,8 @@ package io.quorate.region.mvcc;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.LockInfo;
@@ -33,6 +35,9 @@ public record LockRecord(
         RowLock mode,
         CommitProtocol protocol,
         List<ByteSlice> secondaries) {
+    private static final Codec<RowLock> MODES = Codecs.of(RowLock.class);
+    private static final Codec<CommitProtocol> PROTOCOLS = Codecs.of(CommitProtocol.class);
+
     /// One lock, without mode, protocol and secondaries.
     private static final int VERSION_SINGLE = 1;
 
@@ -185,8 +190,8 @@ public record LockRecord(
         out.putLong(forUpdate.value());
         out.putLong(minCommit.value());
         ShortValue.write(shortValue, out);
-        LockCodes.putMode(mode, out);
-        LockCodes.putProtocol(protocol, out);
+        MODES.write(mode, out);
+        PROTOCOLS.write(protocol, out);
         out.putVarInt(secondaries.size());
         for (int i = 0; i < secondaries.size(); i++) {
             out.putBytes(secondaries.get(i));
@@ -234,8 +239,8 @@ public record LockRecord(
                 new Timestamp(in.getLong()),
                 new Timestamp(in.getLong()),
                 ShortValue.read(in),
-                isSingle ? RowLock.of(kind) : LockCodes.getMode(in),
-                isSingle ? CommitProtocol.TWO_PHASE : LockCodes.getProtocol(in),
+                isSingle ? RowLock.of(kind) : MODES.read(in),
+                isSingle ? CommitProtocol.TWO_PHASE : PROTOCOLS.read(in),
                 isSingle ? List.of() : readKeys(in));
     }
 

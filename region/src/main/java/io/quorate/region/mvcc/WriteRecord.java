@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RowLock;
@@ -32,6 +34,8 @@ public record WriteRecord(
         RowLock mode,
         List<Timestamp> sharers,
         @Nullable Timestamp lastChange) {
+    private static final Codec<RowLock> MODES = Codecs.of(RowLock.class);
+
     /// Has the usual mode of its kind, no sharers and no last change.
     private static final int VERSION_PLAIN = 1;
 
@@ -122,7 +126,7 @@ public record WriteRecord(
         out.putBoolean(protectedRollback);
         ShortValue.write(shortValue, out);
         if (!isPlain) {
-            LockCodes.putMode(mode, out);
+            MODES.write(mode, out);
             out.putVarInt(sharers.size());
             sharers.forEach(sharer -> out.putLong(sharer.value()));
             out.putBoolean(lastChange != null);
@@ -165,7 +169,7 @@ public record WriteRecord(
                         new Timestamp(in.getLong()),
                         in.getBoolean(),
                         ShortValue.read(in),
-                        isPlain ? usualMode(kind) : LockCodes.getMode(in),
+                        isPlain ? usualMode(kind) : MODES.read(in),
                         isPlain ? List.of() : readSharers(in),
                         !isPlain && in.getBoolean() ? new Timestamp(in.getLong()) : null);
         in.expectEnd();

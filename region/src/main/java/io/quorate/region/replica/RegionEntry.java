@@ -3,13 +3,13 @@ package io.quorate.region.replica;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.codec.RegionCodecs;
 import io.quorate.region.command.VersionFiles;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.tso.api.Timestamp;
@@ -113,12 +113,12 @@ sealed interface RegionEntry {
             case Destroy destroy -> {
                 out.putByte(DESTROY);
                 putEpoch(out, destroy.epoch);
-                RegionCodecs.RANGE.write(destroy.range, out);
+                Codecs.of(KeyRange.class).write(destroy.range, out);
             }
             case Merge merge -> {
                 out.putByte(MERGE);
                 putEpoch(out, merge.epoch);
-                merge.step.write(out);
+                Codecs.of(MergeStep.class).write(merge.step, out);
             }
             case Checksum checksum -> {
                 out.putByte(CHECKSUM);
@@ -176,11 +176,11 @@ sealed interface RegionEntry {
                     case INGEST, INGEST_WITH_LOCKS ->
                             getIngest(epoch, type == INGEST_WITH_LOCKS, in);
                     case SPLIT, AUTOMATIC_SPLIT -> getSplit(epoch, type == SPLIT, in);
-                    case MERGE -> new Merge(epoch, MergeStep.read(in));
+                    case MERGE -> new Merge(epoch, Codecs.of(MergeStep.class).read(in));
                     case CHECKSUM -> new Checksum(epoch, in.getLong());
                     case COLLECT ->
                             new Collect(epoch, new Timestamp(in.getLong()), in.getBoolean());
-                    case DESTROY -> new Destroy(epoch, RegionCodecs.RANGE.read(in));
+                    case DESTROY -> new Destroy(epoch, Codecs.of(KeyRange.class).read(in));
                     default -> throw new CorruptBytes("region entry of type " + type);
                 };
         in.expectEnd();

@@ -1,5 +1,7 @@
 package io.quorate.tso.api;
 
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.OneByte;
 import io.quorate.common.env.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,5 +24,5 @@ public interface LockAuthority {
 
     /// @param id unique, and greater than that of every lease granted before
     /// @param space the kind of locks that it covers
-    record Lease(long id, NodeId node, int space) {}
+    record Lease(@Fixed long id, NodeId node, @OneByte int space) {}
 }

@@ -1,7 +1,6 @@
 package io.quorate.tso.clock;
 
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.Topic;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.event.Events;
@@ -45,7 +44,6 @@ public final class PeerClocks implements AutoCloseable {
 
     private final Env env;
     private final NodeDirectory directory;
-    private final Topic<ClockProbe> topic = ClockProbe.topic();
     private final Map<NodeId, Reading> readings = new ConcurrentSkipListMap<>();
     private final Promise<Boolean> closed = new Promise<>();
 
@@ -67,7 +65,7 @@ public final class PeerClocks implements AutoCloseable {
     /// @param oracleOffsetMillis by how much the oracle is ahead of the wall time; null unless this node leads it
     public void start(Supplier<@Nullable Long> oracleOffsetMillis) {
         oracleOffset = oracleOffsetMillis;
-        env.network().listen(topic, this::receive);
+        env.network().listen(ClockProbe.TOPIC, this::receive);
         env.metrics()
                 .gauge(
                         "quorate_tso_clock_offset_millis",
@@ -138,7 +136,8 @@ public final class PeerClocks implements AutoCloseable {
     private void probe() {
         for (NodeId node : directory.members()) {
             if (!node.equals(env.node())) {
-                env.network().send(node, topic, new ClockProbe.Request(env.clock().nanos()));
+                env.network()
+                        .send(node, ClockProbe.TOPIC, new ClockProbe.Request(env.clock().nanos()));
             }
         }
     }
@@ -151,7 +150,7 @@ public final class PeerClocks implements AutoCloseable {
                     env.network()
                             .send(
                                     from,
-                                    topic,
+                                    ClockProbe.TOPIC,
                                     new ClockProbe.Reply(sentNanos, local, oracleOffset.get()));
             case ClockProbe.Reply(long sentNanos, long wallMillis, Long oracleOffsetMillis) -> {
                 long roundTrip = nanos - sentNanos;

@@ -2,6 +2,8 @@ package io.quorate.tso.internal;
 
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Fixed;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,7 @@ public record ClockHistory(List<Period> skews, Period lastOutage, long sampledMi
     }
 
     /// Both ends are included.
-    public record Period(long fromMillis, long untilMillis) {
+    public record Period(@Fixed long fromMillis, @Fixed long untilMillis) {
         public boolean contains(long millis) {
             return fromMillis <= millis && millis <= untilMillis;
         }
@@ -45,21 +47,12 @@ public record ClockHistory(List<Period> skews, Period lastOutage, long sampledMi
                     + (untilMillis == OPEN ? "now" : Instant.ofEpochMilli(untilMillis))
                     + ".";
         }
-
-        private void write(ByteWriter out) {
-            out.putLong(fromMillis);
-            out.putLong(untilMillis);
-        }
-
-        private static Period read(ByteReader in) {
-            return new Period(in.getLong(), in.getLong());
-        }
     }
 
     /// The oracle's time and the wall time at one moment.
     ///
     /// @param isDisputed whether the nodes' clocks disagree, so that nobody knows the wall time
-    public record Sample(long oracleMillis, long wallMillis, boolean isDisputed) {
+    public record Sample(long oracleMillis, @Fixed long wallMillis, boolean isDisputed) {
         public long offsetMillis() {
             return oracleMillis - wallMillis;
         }
@@ -105,17 +98,10 @@ public record ClockHistory(List<Period> skews, Period lastOutage, long sampledMi
     }
 
     public void write(ByteWriter out) {
-        out.putVarInt(skews.size());
-        skews.forEach(skew -> skew.write(out));
-        lastOutage.write(out);
-        out.putVarLong(sampledMillis);
+        Codecs.of(ClockHistory.class).write(this, out);
     }
 
     public static ClockHistory read(ByteReader in) {
-        List<Period> skews = new ArrayList<>();
-        for (int left = in.getCount(); left > 0; left--) {
-            skews.add(Period.read(in));
-        }
-        return new ClockHistory(skews, Period.read(in), in.getVarLong());
+        return Codecs.of(ClockHistory.class).read(in);
     }
 }

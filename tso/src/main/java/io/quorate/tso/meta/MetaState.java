@@ -3,6 +3,7 @@ package io.quorate.tso.meta;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
@@ -166,7 +167,7 @@ final class MetaState {
             });
         });
         map.write(out);
-        MetaCommands.writeLeases(lockLeases.values(), out);
+        Codecs.list(Lease.class).write(List.copyOf(lockLeases.values()), out);
         if (hasClockHistory()) {
             clockHistory.write(out);
         }
@@ -189,7 +190,9 @@ final class MetaState {
         }
         if (hasMap) {
             state.map = ClusterMap.read(in);
-            MetaCommands.readLeases(in).forEach(lease -> state.lockLeases.put(lease.id(), lease));
+            Codecs.list(Lease.class)
+                    .read(in)
+                    .forEach(lease -> state.lockLeases.put(lease.id(), lease));
         }
         if (hasClockHistory) {
             state.clockHistory = ClockHistory.read(in);

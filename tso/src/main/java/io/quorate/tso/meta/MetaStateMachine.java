@@ -2,6 +2,7 @@ package io.quorate.tso.meta;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Disk;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.CommittedEntry;
@@ -107,7 +108,7 @@ public final class MetaStateMachine implements StateMachine {
             results.add(
                     entry.data().isEmpty()
                             ? new MetaResult.Nothing()
-                            : state.apply(MetaCommands.decode(entry.data())));
+                            : state.apply(Codecs.decode(MetaCommand.CODEC, entry.data())));
             appliedIndex = entry.index();
             appliedTerm = entry.term();
             if (entry.members() != null) {

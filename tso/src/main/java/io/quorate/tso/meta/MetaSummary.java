@@ -1,5 +1,6 @@
 package io.quorate.tso.meta;
 
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Disk;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
@@ -31,7 +32,7 @@ public record MetaSummary(
         while (!page.isEmpty()) {
             for (CommittedEntry entry : page) {
                 if (!entry.data().isEmpty()) {
-                    state.apply(MetaCommands.decode(entry.data()));
+                    state.apply(Codecs.decode(MetaCommand.CODEC, entry.data()));
                 }
             }
             index = page.getLast().index();

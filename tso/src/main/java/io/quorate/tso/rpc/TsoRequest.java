@@ -1,5 +1,6 @@
 package io.quorate.tso.rpc;
 
+import io.quorate.common.codec.Tag;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.nodes.NodeChange;
 import java.util.List;
@@ -9,29 +10,38 @@ import java.util.List;
 public sealed interface TsoRequest {
     /// `count` timestamps greater than all that were handed out before. Answered by
     /// [TsoReply.Timestamps].
+    @Tag(1)
     record GetTimestamps(int count) implements TsoRequest {}
 
     /// Answered by [TsoReply.Ids].
+    @Tag(2)
     record AllocateIds(int count) implements TsoRequest {}
 
     /// Answered by [TsoReply.LeaseGranted] or [TsoReply.LeaseRefused].
+    @Tag(3)
     record RenewSchemaLease(NodeId node, long version) implements TsoRequest {}
 
     /// Answered by [TsoReply.OldLeases].
+    @Tag(4)
     record RaiseMinimumSchemaVersion(long version) implements TsoRequest {}
 
     /// Answered by [TsoReply.Released].
+    @Tag(5)
     record ReleaseSchemaLeases(NodeId node, long belowVersion) implements TsoRequest {}
 
     /// Answered by [TsoReply.OldLeases]. Cluster version 3.
+    @Tag(22)
     record TransferSchemaLeases(List<NodeId> nodes, long version) implements TsoRequest {}
 
     /// Answered by [TsoReply.NodesChanged].
+    @Tag(6)
     record ChangeNodes(NodeChange change) implements TsoRequest {}
 
     /// Answered by [TsoReply.CurrentMap].
+    @Tag(7)
     record ReadMap() implements TsoRequest {}
 
     /// Answered by [TsoReply.History]. Cluster version 3.
+    @Tag(20)
     record ReadClockHistory() implements TsoRequest {}
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Disk;
 import io.quorate.common.env.Disk.DiskFile;
@@ -269,7 +270,8 @@ class MetaStateMachineTest {
     }
 
     private Object apply(MetaCommand command) {
-        CommittedEntry entry = new CommittedEntry(++index, 1, MetaCommands.encode(command));
+        CommittedEntry entry =
+                new CommittedEntry(++index, 1, Codecs.encode(MetaCommand.CODEC, command));
         return machine.apply(List.of(entry)).getFirst();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
@@ -126,7 +127,8 @@ class NodeRulesTest {
     /// By way of the change's bytes, as in the log.
     private NodeOutcome outcome(NodeChange change) {
         ByteWriter out = new ByteWriter();
-        change.write(out);
-        return NodeRules.apply(map, NodeChange.read(new ByteReader(out.toSlice())));
+        Codecs.of(NodeChange.class).write(change, out);
+        return NodeRules.apply(
+                map, Codecs.of(NodeChange.class).read(new ByteReader(out.toSlice())));
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.txn.api;
 
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.Tag;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.function.Function;
@@ -41,7 +43,7 @@ public interface WaitGraph {
     ///
     /// @param session its process id, or [#NO_SESSION]
     /// @param transactions their start timestamps; the first is the waiter's age
-    record Waiter(int session, List<Timestamp> transactions) {
+    record Waiter(@Fixed int session, List<Timestamp> transactions) {
         public static final int NO_SESSION = 0;
 
         public static Waiter of(Timestamp transaction) {
@@ -52,24 +54,30 @@ public interface WaitGraph {
     /// Whom a waiter waits for.
     sealed interface Blocker {
         /// A transaction that holds a row lock.
+        @Tag(1)
         record RowHolder(Timestamp transaction) implements Blocker {}
 
         /// A session that holds a table lock or an advisory lock.
-        record Holder(int session) implements Blocker {}
+        @Tag(2)
+        record Holder(@Fixed int session) implements Blocker {}
 
         /// A session that only stands ahead in the queue for such a lock.
-        record Queued(int session) implements Blocker {}
+        @Tag(3)
+        record Queued(@Fixed int session) implements Blocker {}
     }
 
     sealed interface Verdict {
+        @Tag(1)
         record KeepWaiting() implements Verdict {}
 
         /// The waiter is in a cycle only because of its place in a queue, and should pass those ahead.
+        @Tag(3)
         record Overtake() implements Verdict {}
 
         /// The waiter has to give up.
         ///
         /// @param cycle begins with the waiter; each waits for the next
+        @Tag(2)
         record Deadlock(List<Waiter> cycle) implements Verdict {}
     }
 

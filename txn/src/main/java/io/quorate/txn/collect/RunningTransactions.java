@@ -1,9 +1,6 @@
 package io.quorate.txn.collect;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.Codec;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
@@ -16,21 +13,23 @@ import org.jspecify.annotations.Nullable;
 /// The transactions that run on a node, and, by asking, on the others.
 public final class RunningTransactions {
     private static final long CALL_NANOS = 1_000_000_000L;
-    private static final int VERSION = 1;
+    private static final Service<Question, Timestamp> SERVICE =
+            new Service<>(
+                    "oldest-transaction",
+                    Codecs.versioned(1, Question.class),
+                    Codecs.versioned(1, Timestamp.class));
 
     /// What a node is asked: nothing.
-    private record Question() {}
+    record Question() {}
 
     private final Env env;
-    private final Service<Question, Timestamp> service =
-            new Service<>("oldest-transaction", new Questions(), new Answers());
 
     /// How many started at each timestamp: stale readers share theirs.
     private final Map<Timestamp, Integer> starts = new ConcurrentHashMap<>();
 
     public RunningTransactions(Env env) {
         this.env = env;
-        env.network().serve(service, (_, _) -> oldest());
+        env.network().serve(SERVICE, (_, _) -> oldest());
         env.metrics()
                 .gauge(
                         "quorate_txn_running",
@@ -51,7 +50,7 @@ public final class RunningTransactions {
         if (node.equals(env.node())) {
             return oldest();
         }
-        return env.network().call(node, service, new Question(), CALL_NANOS)
+        return env.network().call(node, SERVICE, new Question(), CALL_NANOS)
                         instanceof CallResult.Answered<Timestamp>(Timestamp oldest)
                 ? oldest
                 : null;
@@ -65,39 +64,5 @@ public final class RunningTransactions {
             }
         }
         return oldest;
-    }
-
-    private static final class Questions implements Codec<Question> {
-        @Override
-        public void write(Question question, ByteWriter out) {
-            out.putByte(VERSION);
-        }
-
-        @Override
-        public Question read(ByteReader in) {
-            expectVersion(in);
-            return new Question();
-        }
-    }
-
-    private static final class Answers implements Codec<Timestamp> {
-        @Override
-        public void write(Timestamp oldest, ByteWriter out) {
-            out.putByte(VERSION);
-            out.putLong(oldest.value());
-        }
-
-        @Override
-        public Timestamp read(ByteReader in) {
-            expectVersion(in);
-            return new Timestamp(in.getLong());
-        }
-    }
-
-    private static void expectVersion(ByteReader in) {
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw new CorruptBytes("a question for the oldest transaction of version " + version);
-        }
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
-import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DetectorHost;
@@ -31,7 +30,6 @@ public final class DetectorNode implements WaitGraph {
     private final Env env;
     private final DetectorHost host;
     private final LongAdder steps;
-    private final Service<DetectorRequest, Verdict> service = DetectorCodecs.service();
     private final Map<Timestamp, RowWait> rowWaits = new ConcurrentSkipListMap<>();
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -46,7 +44,7 @@ public final class DetectorNode implements WaitGraph {
         recentUntilNanos = env.clock().nanos();
         this.env = env;
         this.host = host;
-        env.network().serve(service, (_, request) -> handle(request));
+        env.network().serve(DetectorRequest.SERVICE, (_, request) -> handle(request));
         env.metrics().gauge("quorate_txn_waiters", this::waiters);
         steps = env.metrics().counter("quorate_txn_deadlock_search_steps_total");
     }
@@ -122,7 +120,7 @@ public final class DetectorNode implements WaitGraph {
         if (at == null || at.equals(env.node())) {
             return handle(request);
         }
-        return env.network().call(at, service, request, CALL_NANOS)
+        return env.network().call(at, DetectorRequest.SERVICE, request, CALL_NANOS)
                         instanceof CallResult.Answered<Verdict>(Verdict verdict)
                 ? verdict
                 : new Verdict.KeepWaiting();

@@ -1,9 +1,7 @@
 package io.quorate.txn.lock;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
@@ -26,13 +24,13 @@ import java.util.function.Supplier;
 /// Without an answer it waits.
 public final class LockHolders {
     private static final long CALL_NANOS = 200_000_000L;
+    private static final Service<Question, Boolean> SERVICE =
+            new Service<>("lock-holder", Codecs.of(Question.class), Codecs.of(Boolean.class));
 
-    private record Question(Timestamp holder, ByteSlice key) {}
+    record Question(Timestamp holder, ByteSlice key) {}
 
     private final Env env;
     private final Predicate<ByteSlice> exists;
-    private final Service<Question, Boolean> service =
-            new Service<>("lock-holder", new Questions(), new Answers());
 
     /// For each transaction of this node that takes locks, the keys that it may have written. Looked up by key only.
     private final Map<Timestamp, Predicate<ByteSlice>> writers = new ConcurrentHashMap<>();
@@ -43,7 +41,7 @@ public final class LockHolders {
     public LockHolders(Env env, Predicate<ByteSlice> exists) {
         this.env = env;
         this.exists = exists;
-        env.network().serve(service, (_, question) -> isUnwrittenHere(question));
+        env.network().serve(SERVICE, (_, question) -> isUnwrittenHere(question));
     }
 
     public void setMembers(Supplier<List<NodeId>> nodes) {
@@ -83,34 +81,9 @@ public final class LockHolders {
         List<Supplier<CallResult<Boolean>>> calls = new ArrayList<>();
         for (NodeId node : members.get()) {
             if (!node.equals(env.node())) {
-                calls.add(() -> env.network().call(node, service, question, CALL_NANOS));
+                calls.add(() -> env.network().call(node, SERVICE, question, CALL_NANOS));
             }
         }
         return Fanout.all(env, "lock-holder", calls).contains(new CallResult.Answered<>(true));
-    }
-
-    private static final class Questions implements Codec<Question> {
-        @Override
-        public void write(Question question, ByteWriter out) {
-            out.putLong(question.holder().value());
-            out.putBytes(question.key());
-        }
-
-        @Override
-        public Question read(ByteReader in) {
-            return new Question(new Timestamp(in.getLong()), in.getBytes());
-        }
-    }
-
-    private static final class Answers implements Codec<Boolean> {
-        @Override
-        public void write(Boolean isUnwritten, ByteWriter out) {
-            out.putBoolean(isUnwritten);
-        }
-
-        @Override
-        public Boolean read(ByteReader in) {
-            return in.getBoolean();
-        }
     }
 }

@@ -181,13 +181,13 @@ class DeadlockDetectorTest {
 
     @Test
     void messagesAreReadAsTheyWereWritten() {
-        Codec<DetectorRequest> requests = DetectorCodecs.service().requests();
+        Codec<DetectorRequest> requests = DetectorRequest.SERVICE.requests();
         List<Blocker> blockers = List.of(row(2), new Blocker.Holder(3), new Blocker.Queued(4));
         assertRoundTrip(requests, new DetectorRequest.Waits(session(1, 1, 9), blockers, 1_500));
         assertRoundTrip(requests, new DetectorRequest.WaitsNoMore(transaction(1)));
         for (Verdict verdict :
                 List.of(WAIT, new Verdict.Overtake(), deadlock(session(1), transaction(2)))) {
-            assertRoundTrip(DetectorCodecs.service().replies(), verdict);
+            assertRoundTrip(DetectorRequest.SERVICE.replies(), verdict);
         }
     }
 

@@ -2,8 +2,9 @@ package io.quorate.server.backup.schedule;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Fixed;
 import io.quorate.server.backup.BackupRotation.Taken;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
@@ -14,9 +15,9 @@ import java.time.Duration;
 /// @param last its newest good backup; has the id 0 before the first
 /// @param runner identifies the run that holds the lease; 0 if none does
 /// @param busyUntilMillis no run begins before it: the end of the lease, or of the pause after a failure
-record ScheduleState(long createdMillis, Taken last, long runner, long busyUntilMillis) {
+record ScheduleState(long createdMillis, Taken last, @Fixed long runner, long busyUntilMillis) {
 
-    private static final int VERSION = 1;
+    private static final Codec<ScheduleState> CODEC = Codecs.versioned(1, ScheduleState.class);
 
     static ByteSlice key(String name) {
         return ByteSlice.utf8("bs" + name);
@@ -47,27 +48,10 @@ record ScheduleState(long createdMillis, Taken last, long runner, long busyUntil
     }
 
     ByteSlice encode() {
-        ByteWriter out = new ByteWriter();
-        out.putByte(VERSION);
-        out.putVarLong(createdMillis);
-        out.putLong(last.id());
-        out.putLong(last.at().value());
-        out.putString(last.folder());
-        out.putLong(runner);
-        out.putVarLong(busyUntilMillis);
-        return out.intoSlice();
+        return Codecs.encode(CODEC, this);
     }
 
     static ScheduleState decode(ByteSlice value) {
-        ByteReader in = new ByteReader(value);
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw new CorruptBytes("a backup schedule's state of version " + version);
-        }
-        return new ScheduleState(
-                in.getVarLong(),
-                new Taken(in.getLong(), new Timestamp(in.getLong()), in.getString()),
-                in.getLong(),
-                in.getVarLong());
+        return CODEC.read(new ByteReader(value));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.raftstore.placement.report;
 
+import io.quorate.common.codec.Fixed;
 import io.quorate.raftstore.api.ClusterMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ public record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
             boolean hasRoom,
             boolean hasSpareRoom,
             boolean isStopping,
-            long reportStamp,
+            @Fixed long reportStamp,
             @Nullable Usage usage,
             boolean isExhausted) {
         public static final Stats EMPTY =

@@ -1,5 +1,8 @@
 package io.quorate.raftstore.placement.report;
 
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.OneByte;
+
 /// How busy a node is, as its [UsageMeter] measures it. Uses are in percent of its capacity. *Recent* is the mean of the
 /// last 5 rounds, and *sustained* the greater of that and the mean of the last 30.
 ///
@@ -16,13 +19,13 @@ package io.quorate.raftstore.placement.report;
 /// @param statements of its SQL clients, per second over the last 30 rounds
 /// @param hasSteadyClients whether they sent some in each of the last ten rounds
 public record Usage(
-        long processorSet,
+        @Fixed long processorSet,
         int processors,
-        int cpu,
-        int disk,
-        int recent,
-        int sustained,
-        int ofLeaders,
+        @OneByte int cpu,
+        @OneByte int disk,
+        @OneByte int recent,
+        @OneByte int sustained,
+        @OneByte int ofLeaders,
         boolean isShort,
         boolean hasAmpleRoom,
         long meanLoad,

@@ -1,5 +1,6 @@
 package io.quorate.raftstore.placement.scheduler;
 
+import io.quorate.common.codec.Tag;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.MemberChange;
@@ -10,8 +11,10 @@ import io.quorate.raftstore.placement.report.GroupReport;
 public record Operator(GroupId group, NodeId leader, long term, Membership members, Step step) {
     public sealed interface Step {}
 
+    @Tag(1)
     public record ChangeMembers(MemberChange change) implements Step {}
 
+    @Tag(4)
     public record TransferLeader(NodeId target, Reason reason) implements Step {}
 
     /// Why a leader moves. The order is that of the bytes in messages.
@@ -32,6 +35,7 @@ public record Operator(GroupId group, NodeId leader, long term, Membership membe
     }
 
     /// The node missed its removal from the group and still holds a replica.
+    @Tag(3)
     public record Evict(NodeId node) implements Step {}
 
     static Operator of(GroupReport group, Step step) {

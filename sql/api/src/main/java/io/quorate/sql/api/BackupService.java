@@ -1,6 +1,7 @@
 package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Fixed;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -58,7 +59,7 @@ public interface BackupService {
     }
 
     /// A timestamp that a backup covers.
-    record Point(long backup, Timestamp at) {}
+    record Point(@Fixed long backup, Timestamp at) {}
 
     /// @param isNew whether no earlier backup has the range, so that its base values are needed
     record Span(KeyRange range, boolean isNew) {}

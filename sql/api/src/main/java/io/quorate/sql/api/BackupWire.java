@@ -1,21 +1,19 @@
 package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.Tag;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
-import io.quorate.tso.api.Timestamp;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +24,49 @@ public final class BackupWire implements BackupService {
     public static final String SETTING = "quorate_backup_connection";
     public static final String STATEMENT = "BACKUP $1";
 
-    private static final int VERSION = 1;
+    private static final Codec<Call> CALL = Codecs.versioned(1, Call.class);
+    private static final Codec<ByteSlice> BYTES = Codecs.of(ByteSlice.class);
+    private static final Codec<VersionQuery.Result> PAGE = Codecs.of(VersionQuery.Result.class);
 
-    private static final int BEGIN = 1;
-    private static final int EXPORT = 2;
-    private static final int HOLD = 3;
-    private static final int RELEASE = 4;
-    private static final int BEGIN_RESTORE = 5;
-    private static final int SPLIT = 6;
-    private static final int INGEST = 7;
-    private static final int FINISH_RESTORE = 8;
-    private static final int CLOCK_HISTORY = 9;
-    private static final int RESTORE_PART = 32;
+    /// The ranges of a backup are prefixes, so each has an end.
+    private static final Codec<KeyRange> RANGE = Codecs.record(KeyRange.class).with("end", BYTES);
+
+    private static final Codec<List<KeyRange>> RANGES = Codecs.list(RANGE);
+    private static final Codec<Plan> PLAN =
+            Codecs.record(Plan.class)
+                    .with("spans", Codecs.list(Codecs.record(Span.class).with("range", RANGE)));
+
+    sealed interface Call {}
+
+    @Tag(1)
+    record Begin(@Fixed long backup, @Nullable Point parent, long holdMillis) implements Call {}
+
+    @Tag(2)
+    record Export(VersionQuery query) implements Call {}
+
+    @Tag(3)
+    record Hold(Point point, long millis) implements Call {}
+
+    @Tag(4)
+    record Release(@Fixed long backup) implements Call {}
+
+    @Tag(5)
+    record BeginRestore(Point point, long nextId, VersionPage catalog) implements Call {}
+
+    @Tag(6)
+    record Split(ByteSlice key) implements Call {}
+
+    @Tag(7)
+    record Ingest(Point point, VersionPage rows) implements Call {}
+
+    @Tag(8)
+    record FinishRestore(Point point, VersionPage catalog) implements Call {}
+
+    @Tag(9)
+    record ClockHistory() implements Call {}
+
+    @Tag(32)
+    record RestorePart(ByteSlice part) implements Call {}
 
     private final UnaryOperator<ByteSlice> transport;
 
@@ -48,11 +77,9 @@ public final class BackupWire implements BackupService {
 
     /// Throws PROTOCOL_VIOLATION for a malformed request, which then has no effect.
     public static ByteSlice serve(BackupService service, ByteSlice request) {
-        Consumer<ByteWriter> call;
+        Call call;
         try {
-            ByteReader in = new ByteReader(request);
-            call = readCall(service, in);
-            in.expectEnd();
+            call = Codecs.decode(CALL, request);
         } catch (CorruptBytes malformed) {
             throw new QuorateException(
                             ErrorCode.PROTOCOL_VIOLATION,
@@ -60,113 +87,48 @@ public final class BackupWire implements BackupService {
                     .withHint("Use the quorate command of the cluster's release.");
         }
         ByteWriter reply = new ByteWriter();
-        call.accept(reply);
-        return reply.intoSlice();
-    }
-
-    private static Consumer<ByteWriter> readCall(BackupService service, ByteReader in) {
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw new CorruptBytes("version " + version);
+        switch (call) {
+            case Begin(long backup, Point parent, long holdMillis) ->
+                    PLAN.write(service.begin(backup, parent, holdMillis), reply);
+            case Export(VersionQuery query) -> PAGE.write(service.export(query), reply);
+            case Hold(Point point, long millis) -> service.hold(point, millis);
+            case Release(long backup) -> service.release(backup);
+            case BeginRestore(Point point, long nextId, VersionPage catalog) ->
+                    RANGES.write(service.beginRestore(point, nextId, catalog), reply);
+            case Split(ByteSlice key) -> service.split(key);
+            case Ingest(Point point, VersionPage rows) -> service.ingest(point, rows);
+            case FinishRestore(Point point, VersionPage catalog) ->
+                    service.finishRestore(point, catalog);
+            case ClockHistory() -> BYTES.write(service.clockHistory(), reply);
+            case RestorePart(ByteSlice part) -> BYTES.write(service.restorePart(part), reply);
         }
-        int kind = in.getByte();
-        return switch (kind) {
-            case BEGIN -> {
-                long backup = in.getLong();
-                Point parent = in.getBoolean() ? readPoint(in) : null;
-                long holdMillis = in.getVarLong();
-                yield out -> writePlan(service.begin(backup, parent, holdMillis), out);
-            }
-            case EXPORT -> {
-                VersionQuery query = VersionQuery.read(in);
-                yield out -> service.export(query).write(out);
-            }
-            case HOLD -> {
-                Point point = readPoint(in);
-                long millis = in.getVarLong();
-                yield _ -> service.hold(point, millis);
-            }
-            case RELEASE -> {
-                long backup = in.getLong();
-                yield _ -> service.release(backup);
-            }
-            case BEGIN_RESTORE -> {
-                Point point = readPoint(in);
-                long nextId = in.getVarLong();
-                VersionPage catalog = new VersionPage(in.getBytes());
-                yield out ->
-                        writeList(
-                                service.beginRestore(point, nextId, catalog),
-                                out,
-                                BackupWire::writeRange);
-            }
-            case SPLIT -> {
-                ByteSlice key = in.getBytes();
-                yield _ -> service.split(key);
-            }
-            case INGEST -> {
-                Point point = readPoint(in);
-                VersionPage rows = new VersionPage(in.getBytes());
-                yield _ -> service.ingest(point, rows);
-            }
-            case FINISH_RESTORE -> {
-                Point point = readPoint(in);
-                VersionPage catalog = new VersionPage(in.getBytes());
-                yield _ -> service.finishRestore(point, catalog);
-            }
-            case CLOCK_HISTORY -> out -> out.putBytes(service.clockHistory());
-            case RESTORE_PART -> {
-                ByteSlice call = in.getBytes();
-                yield out -> out.putBytes(service.restorePart(call));
-            }
-            default -> throw new CorruptBytes("kind " + kind);
-        };
+        return reply.intoSlice();
     }
 
     @Override
     public Plan begin(long backup, @Nullable Point parent, long holdMillis) {
-        ByteReader in =
-                call(
-                        BEGIN,
-                        out -> {
-                            out.putLong(backup);
-                            out.putBoolean(parent != null);
-                            if (parent != null) {
-                                writePoint(parent, out);
-                            }
-                            out.putVarLong(holdMillis);
-                        });
-        return new Plan(
-                new Timestamp(in.getLong()),
-                in.getVarLong(),
-                readList(in, each -> new Span(readRange(each), each.getBoolean())),
-                readList(in, ByteReader::getBytes));
+        return PLAN.read(call(new Begin(backup, parent, holdMillis)));
     }
 
     @Override
     public VersionQuery.Result export(VersionQuery query) {
-        return VersionQuery.Result.read(call(EXPORT, query::write));
+        return PAGE.read(call(new Export(query)));
     }
 
     @Override
     public void hold(Point point, long millis) {
-        call(
-                HOLD,
-                out -> {
-                    writePoint(point, out);
-                    out.putVarLong(millis);
-                });
+        call(new Hold(point, millis));
     }
 
     @Override
     public void release(long backup) {
-        call(RELEASE, out -> out.putLong(backup));
+        call(new Release(backup));
     }
 
     @Override
     public ByteSlice clockHistory() {
         try {
-            return call(CLOCK_HISTORY, _ -> {}).getBytes();
+            return call(new ClockHistory()).getBytes();
         } catch (QuorateException refused) {
             // The answer of a release that has no such call.
             if (refused.code() == ErrorCode.PROTOCOL_VIOLATION) {
@@ -178,97 +140,30 @@ public final class BackupWire implements BackupService {
 
     @Override
     public List<KeyRange> beginRestore(Point point, long nextId, VersionPage catalog) {
-        ByteReader in =
-                call(
-                        BEGIN_RESTORE,
-                        out -> {
-                            writePoint(point, out);
-                            out.putVarLong(nextId);
-                            out.putBytes(catalog.bytes());
-                        });
-        return readList(in, BackupWire::readRange);
+        return RANGES.read(call(new BeginRestore(point, nextId, catalog)));
     }
 
     @Override
     public void split(ByteSlice key) {
-        call(SPLIT, out -> out.putBytes(key));
+        call(new Split(key));
     }
 
     @Override
     public void ingest(Point point, VersionPage rows) {
-        call(
-                INGEST,
-                out -> {
-                    writePoint(point, out);
-                    out.putBytes(rows.bytes());
-                });
+        call(new Ingest(point, rows));
     }
 
     @Override
     public void finishRestore(Point point, VersionPage catalog) {
-        call(
-                FINISH_RESTORE,
-                out -> {
-                    writePoint(point, out);
-                    out.putBytes(catalog.bytes());
-                });
+        call(new FinishRestore(point, catalog));
     }
 
     @Override
     public ByteSlice restorePart(ByteSlice call) {
-        return call(RESTORE_PART, out -> out.putBytes(call)).getBytes();
+        return BYTES.read(call(new RestorePart(call)));
     }
 
-    private ByteReader call(int kind, Consumer<ByteWriter> arguments) {
-        ByteWriter out = new ByteWriter();
-        out.putByte(VERSION);
-        out.putByte(kind);
-        arguments.accept(out);
-        return new ByteReader(transport.apply(out.intoSlice()));
-    }
-
-    private static void writePlan(Plan plan, ByteWriter out) {
-        out.putLong(plan.at().value());
-        out.putVarLong(plan.nextId());
-        writeList(
-                plan.spans(),
-                out,
-                (span, to) -> {
-                    writeRange(span.range(), to);
-                    to.putBoolean(span.isNew());
-                });
-        writeList(plan.boundaries(), out, (key, to) -> to.putBytes(key));
-    }
-
-    private static void writePoint(Point point, ByteWriter out) {
-        out.putLong(point.backup());
-        out.putLong(point.at().value());
-    }
-
-    private static Point readPoint(ByteReader in) {
-        return new Point(in.getLong(), new Timestamp(in.getLong()));
-    }
-
-    private static void writeRange(KeyRange range, ByteWriter out) {
-        out.putBytes(range.start());
-        out.putBytes(Check.present(range.end(), "the ranges of a backup are prefixes"));
-    }
-
-    private static KeyRange readRange(ByteReader in) {
-        return new KeyRange(in.getBytes(), in.getBytes());
-    }
-
-    private static <T> void writeList(
-            List<T> values, ByteWriter out, BiConsumer<T, ByteWriter> write) {
-        out.putVarInt(values.size());
-        values.forEach(value -> write.accept(value, out));
-    }
-
-    private static <T> List<T> readList(ByteReader in, Function<ByteReader, T> read) {
-        List<T> values = new ArrayList<>();
-        for (int left = in.getCount(); left > 0; left--) {
-            values.add(read.apply(in));
-        }
-        return values;
+    private ByteReader call(Call call) {
+        return new ByteReader(transport.apply(Codecs.encode(CALL, call)));
     }
 }

@@ -1,8 +1,6 @@
 package io.quorate.sql.internal;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.VersionedFields;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network.Service;
 
 /// How ALTER NODE tells a node to drain or to resume (docs/internals/rpc.md).
@@ -19,12 +17,8 @@ public final class DrainWire {
     public static final Service<Request, Boolean> SERVICE =
             new Service<>(
                     "drain",
-                    new VersionedFields<>("a drain request", 1, Request::write, Request::read),
-                    new VersionedFields<Boolean>(
-                            "a drain reply",
-                            1,
-                            (isTaken, out) -> out.putBoolean(isTaken),
-                            ByteReader::getBoolean));
+                    Codecs.versioned(1, Request.class),
+                    Codecs.versioned(1, Boolean.class));
 
     private DrainWire() {}
 
@@ -37,16 +31,5 @@ public final class DrainWire {
     public record Request(
             boolean drains, int delaySeconds, int connectionSeconds, int transactionSeconds) {
         public static final Request RESUME = new Request(false, 0, 0, 0);
-
-        private void write(ByteWriter out) {
-            out.putBoolean(drains);
-            out.putVarInt(delaySeconds);
-            out.putVarInt(connectionSeconds);
-            out.putVarInt(transactionSeconds);
-        }
-
-        private static Request read(ByteReader in) {
-            return new Request(in.getBoolean(), in.getVarInt(), in.getVarInt(), in.getVarInt());
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.sql.internal;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Fixed;
 import io.quorate.region.api.VersionPage;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -31,7 +32,7 @@ public interface PartialRestore {
 
     /// @param id chosen at random by the client
     /// @param catalog the values of [BackupService#CATALOG] at `at`
-    record Request(long id, Timestamp at, Selection selection, VersionPage catalog) {}
+    record Request(@Fixed long id, Timestamp at, Selection selection, VersionPage catalog) {}
 
     /// @param prefixes for each index to restore, the key prefix in the backup and that in the cluster
     /// @param messages for the user

@@ -1,11 +1,17 @@
 package io.quorate.sql.sequence;
 
+import io.quorate.common.codec.Fixed;
 import io.quorate.sql.catalog.SequenceDescriptor;
 
 /// The arithmetic of a sequence.
 ///
 /// @param start the first value of a counter that was never used
-record Progression(long start, long increment, long minimum, long maximum, boolean cycles) {
+record Progression(
+        @Fixed long start,
+        @Fixed long increment,
+        @Fixed long minimum,
+        @Fixed long maximum,
+        boolean cycles) {
     static Progression of(SequenceDescriptor sequence) {
         return new Progression(
                 sequence.first(),

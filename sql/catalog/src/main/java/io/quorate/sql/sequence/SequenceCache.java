@@ -1,5 +1,6 @@
 package io.quorate.sql.sequence;
 
+import io.quorate.common.codec.Fixed;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
@@ -22,7 +23,7 @@ public final class SequenceCache {
     private final Map<Long, Batch> cached = new TreeMap<>();
 
     /// Consecutive values of the sequence with this oid.
-    public record Values(long oid, long first, long count) {}
+    public record Values(long oid, @Fixed long first, long count) {}
 
     /// @param sequence as it was when the values were drawn; ALTER SEQUENCE discards them
     /// @param ranges not empty

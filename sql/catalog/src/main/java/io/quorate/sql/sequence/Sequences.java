@@ -65,14 +65,22 @@ public final class Sequences {
 
     /// So many values, or fewer at the sequence's bound; empty if it is exhausted.
     ValueRange draw(SequenceDescriptor sequence, long count) {
+        return request(sequence, count, false);
+    }
+
+    private ValueRange request(SequenceDescriptor sequence, long count, boolean peeks) {
         Progression progression = Progression.of(sequence);
-        return route(sequence, count, slot -> drawHere(slot, env.node(), progression, count));
+        return route(
+                sequence,
+                count,
+                peeks,
+                slot -> drawHere(slot, env.node(), progression, count, peeks));
     }
 
     /// Whether no value has been drawn after this one, on any node.
     boolean isLast(SequenceDescriptor sequence, long value) {
         return ClusterFeature.SEQUENCE_POSITION.isActive(env)
-                ? draw(sequence, SequenceWire.POSITION).equals(new ValueRange(value, 1))
+                ? request(sequence, 0, true).equals(new ValueRange(value, 1))
                 : position(sequence).equals(new SequencePosition(value, true));
     }
 
@@ -80,6 +88,7 @@ public final class Sequences {
         route(
                 sequence,
                 0,
+                false,
                 slot -> {
                     Allocator allocator = Check.present(slot.allocator, "the sequence is owned");
                     slot.allocator = null;
@@ -101,6 +110,7 @@ public final class Sequences {
                 route(
                         sequence,
                         0,
+                        false,
                         slot -> {
                             Allocator allocator =
                                     Check.present(slot.allocator, "the sequence is owned");
@@ -122,12 +132,15 @@ public final class Sequences {
     /// Asks a remote owner for `count` values. If none come, claims the sequence and runs `asOwner`,
     /// which returns null if ownership was lost.
     private ValueRange route(
-            SequenceDescriptor sequence, long count, Function<Slot, @Nullable ValueRange> asOwner) {
+            SequenceDescriptor sequence,
+            long count,
+            boolean peeks,
+            Function<Slot, @Nullable ValueRange> asOwner) {
         while (true) {
             Slot known = slotOf(sequence.counter());
             known.usedNanos = env.clock().nanos();
             Counter.Owner asked = known.remote;
-            ValueRange values = asked == null ? null : ask(asked, sequence, count);
+            ValueRange values = asked == null ? null : ask(asked, sequence, count, peeks);
             if (values == null) {
                 values =
                         locked(
@@ -141,10 +154,11 @@ public final class Sequences {
         }
     }
 
-    private @Nullable ValueRange ask(Counter.Owner owner, SequenceDescriptor sequence, long count) {
+    private @Nullable ValueRange ask(
+            Counter.Owner owner, SequenceDescriptor sequence, long count, boolean peeks) {
         var request =
                 new SequenceWire.Request(
-                        sequence.counter(), owner.epoch(), Progression.of(sequence), count);
+                        sequence.counter(), owner.epoch(), Progression.of(sequence), count, peeks);
         if (env.network().call(owner.node(), SequenceWire.SERVICE, request, CALL_NANOS)
                 instanceof CallResult.Answered<SequenceWire.Reply>(SequenceWire.Reply reply)) {
             store.noteWrite(reply.logged());
@@ -172,16 +186,13 @@ public final class Sequences {
     }
 
     private @Nullable ValueRange drawHere(
-            Slot slot, NodeId from, Progression progression, long count) {
+            Slot slot, NodeId from, Progression progression, long count, boolean peeks) {
         Allocator allocator = Check.present(slot.allocator, "the sequence is owned");
-        if (count == 0 || allocator.countRequest(from)) {
+        if ((count == 0 && !peeks) || allocator.countRequest(from)) {
             release(slot);
             return null;
         }
-        ValueRange values =
-                count == SequenceWire.POSITION
-                        ? allocator.last()
-                        : allocator.draw(progression, count);
+        ValueRange values = peeks ? allocator.last() : allocator.draw(progression, count);
         if (values == null) {
             slot.allocator = null;
         }
@@ -198,7 +209,11 @@ public final class Sequences {
                                 return slot.allocator != null
                                                 && slot.allocator.epoch() == request.epoch()
                                         ? drawHere(
-                                                slot, from, request.progression(), request.count())
+                                                slot,
+                                                from,
+                                                request.progression(),
+                                                request.count(),
+                                                request.peeks())
                                         : null;
                             }),
                     store.newestWrite());

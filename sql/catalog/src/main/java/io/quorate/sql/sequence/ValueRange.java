@@ -1,4 +1,6 @@
 package io.quorate.sql.sequence;
 
+import io.quorate.common.codec.Fixed;
+
 /// Consecutive values of a sequence.
-record ValueRange(long first, long count) {}
+record ValueRange(@Fixed long first, long count) {}

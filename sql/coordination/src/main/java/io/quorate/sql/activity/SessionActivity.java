@@ -1,5 +1,10 @@
 package io.quorate.sql.activity;
 
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.FirstCode;
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.OwnCodec;
 import org.jspecify.annotations.Nullable;
 
 /// What a session does. Times are microseconds since 2000-01-01 UTC; 0 where there is nothing yet.
@@ -11,22 +16,27 @@ import org.jspecify.annotations.Nullable;
 /// @param changeMicros when `state` was entered
 /// @param query the running statement, or the last one; only its beginning where it is long
 /// @param progress of the index that it builds; null if none
+@OwnCodec
 public record SessionActivity(
-        int processId,
+        @Fixed int processId,
         long database,
         String user,
         String application,
         @Nullable String address,
         int port,
-        long startMicros,
-        long transactionMicros,
-        long queryMicros,
-        long changeMicros,
+        @Fixed long startMicros,
+        @Fixed long transactionMicros,
+        @Fixed long queryMicros,
+        @Fixed long changeMicros,
         State state,
         String query,
         @Nullable IndexProgress progress) {
+    static final Codec<SessionActivity> CODEC =
+            Codecs.record(SessionActivity.class)
+                    .with("address", Codecs.nullAs("", Codecs.of(String.class)));
 
     /// As PostgreSQL has them.
+    @FirstCode(1)
     public enum State {
         ACTIVE("active"),
         IDLE("idle"),

@@ -1,8 +1,6 @@
 package io.quorate.sql.notify;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Network;
@@ -36,19 +34,7 @@ public final class NotificationHub {
     private static final long SILENCE_NANOS_MAX = NotificationLog.RETAINED_MILLIS / 2 * 1_000_000;
 
     private static final Network.Topic<Boolean> NEWS =
-            new Network.Topic<>(
-                    "notifications",
-                    new Codec<>() {
-                        @Override
-                        public void write(Boolean news, ByteWriter out) {
-                            out.putBoolean(news);
-                        }
-
-                        @Override
-                        public Boolean read(ByteReader in) {
-                            return in.getBoolean();
-                        }
-                    });
+            new Network.Topic<>("notifications", Codecs.of(Boolean.class));
 
     private final Env env;
     private final Supplier<List<NodeId>> nodes;

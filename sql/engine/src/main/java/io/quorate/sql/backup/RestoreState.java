@@ -2,8 +2,8 @@ package io.quorate.sql.backup;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.BackupService;
@@ -17,7 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// @param start the rows are committed just after it, however often they are sent
 record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
     private static final ByteSlice KEY = ByteSlice.utf8("br");
-    private static final int VERSION = 1;
+    private static final Codec<RestoreState> CODEC =
+            Codecs.versioned(
+                    1,
+                    Codecs.record(RestoreState.class)
+                            .with(
+                                    "phase",
+                                    Codecs.mapped(
+                                            Codecs.of(String.class), Phase::name, Phase::valueOf)));
 
     /// Stored by name.
     enum Phase {
@@ -30,18 +37,7 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
     /// Null if no restore was begun.
     static @Nullable RestoreState read(InternalTransaction transaction) {
         ByteSlice value = transaction.get(KEY);
-        if (value == null) {
-            return null;
-        }
-        ByteReader in = new ByteReader(value);
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw new CorruptBytes("a restore's state of version " + version);
-        }
-        return new RestoreState(
-                new BackupService.Point(in.getLong(), new Timestamp(in.getLong())),
-                Phase.valueOf(in.getString()),
-                new Timestamp(in.getLong()));
+        return value == null ? null : CODEC.read(new ByteReader(value));
     }
 
     static @Nullable RestoreState unfinished(InternalTransaction transaction) {
@@ -58,13 +54,7 @@ record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
     }
 
     void write(InternalTransaction transaction) {
-        ByteWriter out = new ByteWriter();
-        out.putByte(VERSION);
-        out.putLong(point.backup());
-        out.putLong(point.at().value());
-        out.putString(phase.name());
-        out.putLong(start.value());
-        transaction.put(KEY, out.toSlice());
+        transaction.put(KEY, Codecs.encode(CODEC, this));
     }
 
     /// For all who come while it is not finished.

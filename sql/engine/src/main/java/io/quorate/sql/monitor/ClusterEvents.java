@@ -1,6 +1,6 @@
 package io.quorate.sql.monitor;
 
-import io.quorate.common.codec.VersionedFields;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
@@ -17,10 +17,7 @@ import java.util.function.Supplier;
 public final class ClusterEvents {
     private static final long CALL_NANOS = 1_000_000_000L;
     private static final Service<Boolean, List<Event>> SERVICE =
-            new Service<>(
-                    "cluster-events",
-                    new VersionedFields<>("a request for events", 1, (_, _) -> {}, _ -> true),
-                    Event.LIST);
+            new Service<>("cluster-events", Codecs.versioned(1, Codecs.NOTHING), Event.LIST);
 
     private final Env env;
     private final Supplier<List<NodeId>> nodes;

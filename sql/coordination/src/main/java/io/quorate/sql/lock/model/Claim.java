@@ -1,10 +1,12 @@
 package io.quorate.sql.lock.model;
 
+import io.quorate.common.codec.Fixed;
+
 /// One session's hold on a lock, or its request for it, as its node reports it.
 ///
 /// @param id unique within the node's lease
 /// @param session its process id
-public record Claim(long id, int session, TableLockMode mode, State state) {
+public record Claim(long id, @Fixed int session, TableLockMode mode, State state) {
     /// The ordinals are sent between nodes.
     public enum State {
         HELD,

@@ -1,5 +1,6 @@
 package io.quorate.sql.lock.model;
 
+import io.quorate.common.codec.Fixed;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 
@@ -10,13 +11,13 @@ public record LockListing(List<Lock> locks, List<Running> transactions) {
     public record Lock(
             LockTag tag,
             TableLockMode mode,
-            int session,
+            @Fixed int session,
             boolean isGranted,
             boolean isLocal,
-            long waitingSinceMillis) {}
+            @Fixed long waitingSinceMillis) {}
 
     /// A session's transaction. Row locks are in the regions and show only when somebody waits for them.
     ///
     /// @param waitsFor the transactions whose row lock it awaits
-    public record Running(int session, Timestamp start, List<Timestamp> waitsFor) {}
+    public record Running(@Fixed int session, Timestamp start, List<Timestamp> waitsFor) {}
 }

@@ -1,5 +1,8 @@
 package io.quorate.sql.lock.model;
 
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.Tag;
+
 /// What is locked.
 public sealed interface LockTag {
     /// A table or view.
@@ -31,12 +34,15 @@ public sealed interface LockTag {
         };
     }
 
+    @Tag(1)
     record Relation(long oid) implements LockTag {}
 
+    @Tag(2)
     record CatalogObject(String name) implements LockTag {}
 
     /// @param isPair whether the key was given as two integers, which names another lock than the same 64 bits
-    record Advisory(long database, long key, boolean isPair) implements LockTag {
+    @Tag(3)
+    record Advisory(long database, @Fixed long key, boolean isPair) implements LockTag {
         public long high() {
             return key >>> Integer.SIZE;
         }

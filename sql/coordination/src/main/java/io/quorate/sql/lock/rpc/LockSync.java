@@ -1,5 +1,7 @@
 package io.quorate.sql.lock.rpc;
 
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.Tag;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockSpace;
 import io.quorate.sql.lock.model.LockTag;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param claims for each tag that changed, all claims that the host has to know
 public record LockSync(
         LockSpace space,
-        long lease,
+        @Fixed long lease,
         long term,
         long sequence,
         long marksSeen,
@@ -38,8 +40,9 @@ public record LockSync(
         /// @param now the oracle's time of the renewal
         /// @param marks null if the node has seen this version
         /// @param wantsReport whether a request waits for the node's next report
+        @Tag(1)
         record Renewed(
-                long lease,
+                @Fixed long lease,
                 long term,
                 Timestamp now,
                 Timestamp until,
@@ -49,11 +52,14 @@ public record LockSync(
                 implements Reply {}
 
         /// The host is new and needs all claims.
+        @Tag(2)
         record NewTerm(long term) implements Reply {}
 
         /// The lease is over, and its locks may have been granted to others.
+        @Tag(3)
         record Revoked() implements Reply {}
 
+        @Tag(4)
         record NotHost() implements Reply {}
     }
 
@@ -65,5 +71,6 @@ public record LockSync(
     /// Repeated until the node reports the claim as held or no longer reports it.
     ///
     /// @param blockers the sessions that caused a refusal
-    public record Decision(LockTag tag, long claim, boolean isGranted, List<Integer> blockers) {}
+    public record Decision(
+            LockTag tag, long claim, boolean isGranted, List<@Fixed Integer> blockers) {}
 }

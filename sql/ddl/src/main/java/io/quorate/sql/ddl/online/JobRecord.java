@@ -3,7 +3,8 @@ package io.quorate.sql.ddl.online;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.api.Transaction;
@@ -18,7 +19,7 @@ import java.util.function.LongPredicate;
 /// @param nextKey rows below this key have their entries; empty at the start
 record JobRecord(long replaces, ByteSlice nextKey, long rowsDone) {
     private static final ByteSlice PREFIX = ByteSlice.utf8("mj");
-    private static final int FORM = 1;
+    private static final Codec<JobRecord> CODEC = Codecs.versioned(1, JobRecord.class);
 
     static JobRecord begun(long replaces) {
         return new JobRecord(replaces, ByteSlice.EMPTY, 0);
@@ -30,23 +31,11 @@ record JobRecord(long replaces, ByteSlice nextKey, long rowsDone) {
         if (value == null) {
             return begun(0);
         }
-        ByteReader in = new ByteReader(value);
-        int form = in.getByte();
-        if (form != FORM) {
-            throw new CorruptBytes("an index build in the unknown form " + form);
-        }
-        JobRecord record = new JobRecord(in.getVarLong(), in.getBytes(), in.getVarLong());
-        in.expectEnd();
-        return record;
+        return Codecs.decode(CODEC, value);
     }
 
     void write(InternalTransaction transaction, long index) {
-        ByteWriter out = new ByteWriter();
-        out.putByte(FORM);
-        out.putVarLong(replaces);
-        out.putBytes(nextKey);
-        out.putVarLong(rowsDone);
-        transaction.put(key(index), out.toSlice());
+        transaction.put(key(index), Codecs.encode(CODEC, this));
     }
 
     /// Deletes the records of the indexes that are not being built.

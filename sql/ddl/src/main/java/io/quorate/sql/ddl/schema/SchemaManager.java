@@ -1,8 +1,6 @@
 package io.quorate.sql.ddl.schema;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
@@ -55,10 +53,11 @@ public final class SchemaManager {
     private static final int LEASE_TRIES = 3;
 
     static final Service<Long, Boolean> CHANGED =
-            new Service<>("schema-changed", new LongCodec(), new BooleanCodec());
+            new Service<>("schema-changed", Codecs.of(Long.class), Codecs.of(Boolean.class));
 
     private static final Service<Long, Boolean> CHANGED_DELEGATING =
-            new Service<>("schema-changed-delegating", new LongCodec(), new BooleanCodec());
+            new Service<>(
+                    "schema-changed-delegating", Codecs.of(Long.class), Codecs.of(Boolean.class));
 
     private final Env env;
     private final NodeTransactions transactions;
@@ -415,30 +414,6 @@ public final class SchemaManager {
             }
         } catch (QuorateException notNow) {
             log.debug("schema lease not renewed reason=\"{}\"", notNow.message());
-        }
-    }
-
-    private record LongCodec() implements Codec<Long> {
-        @Override
-        public void write(Long value, ByteWriter out) {
-            out.putVarLong(value);
-        }
-
-        @Override
-        public Long read(ByteReader in) {
-            return in.getVarLong();
-        }
-    }
-
-    private record BooleanCodec() implements Codec<Boolean> {
-        @Override
-        public void write(Boolean value, ByteWriter out) {
-            out.putBoolean(value);
-        }
-
-        @Override
-        public Boolean read(ByteReader in) {
-            return in.getBoolean();
         }
     }
 }

@@ -2,8 +2,9 @@ package io.quorate.sql.feed.slot;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Fixed;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.lock.model.LockListing;
@@ -19,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 /// @param emptyUntil nothing is logged between `confirmed` and this position
 public record Slot(
         String name,
-        long id,
+        @Fixed long id,
         long database,
         boolean isTemporary,
         long keepMillis,
         State state,
-        long confirmed,
-        long sent,
-        long emptyUntil) {
+        @Fixed long confirmed,
+        @Fixed long sent,
+        @Fixed long emptyUntil) {
     public static final String PLUGIN = "pgoutput";
 
-    private static final int VERSION = 1;
+    private static final Codec<Slot> CODEC = Codecs.versioned(1, Slot.class);
 
     /// Numbered by position in stored forms.
     public enum State {
@@ -119,35 +120,10 @@ public record Slot(
     }
 
     ByteSlice encode() {
-        ByteWriter out = new ByteWriter();
-        out.putByte(VERSION);
-        out.putString(name);
-        out.putLong(id);
-        out.putVarLong(database);
-        out.putBoolean(isTemporary);
-        out.putVarLong(keepMillis);
-        out.putByte(state.ordinal());
-        out.putLong(confirmed);
-        out.putLong(sent);
-        out.putLong(emptyUntil);
-        return out.intoSlice();
+        return Codecs.encode(CODEC, this);
     }
 
     static Slot decode(ByteSlice value) {
-        ByteReader in = new ByteReader(value);
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw new CorruptBytes("a replication slot of version " + version);
-        }
-        return new Slot(
-                in.getString(),
-                in.getLong(),
-                in.getVarLong(),
-                in.getBoolean(),
-                in.getVarLong(),
-                State.values()[in.getByte()],
-                in.getLong(),
-                in.getLong(),
-                in.getLong());
+        return CODEC.read(new ByteReader(value));
     }
 }

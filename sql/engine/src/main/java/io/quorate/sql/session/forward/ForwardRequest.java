@@ -1,6 +1,8 @@
 package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.Tag;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
@@ -18,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public record ForwardRequest(
         ByteSlice session,
         long schemaVersion,
-        long transactionMicros,
-        long statementMicros,
+        @Fixed long transactionMicros,
+        @Fixed long statementMicros,
         long limitMillis,
         boolean holdsAdvisoryLocks,
         int hiddenRows,
@@ -32,9 +34,11 @@ public record ForwardRequest(
 
     /// @param hasSiblings whether it may use only the sequence values that it was given
     /// @param hasChecks whether the transaction has deferred checks
+    @Tag(0)
     public record InLeaf(ByteSlice seed, boolean hasSiblings, boolean hasChecks) implements Scope {}
 
     /// One statement that commits.
+    @Tag(1)
     public record Whole(Receipt receipt, boolean isOptimistic) implements Scope {}
 
     /// @param values as [RowBytes] writes them
@@ -43,9 +47,9 @@ public record ForwardRequest(
     /// @param customRuns of the statement so far, which decide on its next plan
     public record Call(
             String sql,
-            List<Integer> parameterTypes,
+            List<@Fixed Integer> parameterTypes,
             ByteSlice values,
-            List<Integer> columnTypes,
+            List<@Fixed Integer> columnTypes,
             int rowsMax,
             NestedTables nested,
             CustomRuns customRuns) {}

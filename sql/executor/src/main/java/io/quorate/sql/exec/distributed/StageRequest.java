@@ -1,6 +1,8 @@
 package io.quorate.sql.exec.distributed;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.Tag;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -10,6 +12,7 @@ sealed interface StageRequest {
     long query();
 
     /// Carry out a task, or tell how far it is.
+    @Tag(5)
     record Run(TaskId task, Assignment assignment) implements StageRequest {
         @Override
         public long query() {
@@ -36,6 +39,7 @@ sealed interface StageRequest {
             long fileBytesMax) {}
 
     /// Give rows of a part of a task's output, from a block on.
+    @Tag(2)
     record Fetch(TaskId task, int part, int block) implements StageRequest {
         @Override
         public long query() {
@@ -44,8 +48,10 @@ sealed interface StageRequest {
     }
 
     /// The gateway still wants what there is.
-    record Keep(long query) implements StageRequest {}
+    @Tag(3)
+    record Keep(@Fixed long query) implements StageRequest {}
 
     /// Nothing of the query is wanted any more.
-    record Forget(long query) implements StageRequest {}
+    @Tag(4)
+    record Forget(@Fixed long query) implements StageRequest {}
 }
