@@ -66,8 +66,13 @@ public final class ByteReader {
     }
 
     public long getVarLong() {
-        long value = 0;
-        for (int shift = 0; shift < 64; shift += 7) {
+        int first = getByte();
+        return first < 0x80 ? first : getWideVarLong(first);
+    }
+
+    private long getWideVarLong(int first) {
+        long value = first & 0x7f;
+        for (int shift = 7; shift < 64; shift += 7) {
             int next = getByte();
             value |= (long) (next & 0x7f) << shift;
             if ((next & 0x80) == 0) {

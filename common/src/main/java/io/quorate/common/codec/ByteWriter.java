@@ -61,6 +61,14 @@ public final class ByteWriter {
 
     /// LEB128 of a number that is usually small and never negative; a negative one takes ten bytes.
     public void putVarLong(long value) {
+        if (value >>> 7 == 0) {
+            putByte((int) value);
+        } else {
+            putWideVarLong(value);
+        }
+    }
+
+    private void putWideVarLong(long value) {
         reserve(varLongBytes(value));
         long rest = value;
         while ((rest & ~0x7fL) != 0) {

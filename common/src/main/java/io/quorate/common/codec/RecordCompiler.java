@@ -59,7 +59,10 @@ final class RecordCompiler<T> {
     private Class<?> define() throws IllegalAccessException {
         MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(type, MethodHandles.lookup());
         try {
-            return lookup.defineClass(ClassFile.of().build(ClassDesc.of(name), this::emitClass));
+            // The code has no branches, and so needs no stack maps.
+            return lookup.defineClass(
+                    ClassFile.of(ClassFile.StackMapsOption.DROP_STACK_MAPS)
+                            .build(ClassDesc.of(name), this::emitClass));
         } catch (LinkageError failure) {
             // Another thread or layout may have defined the class first.
             Class<?> existing = Class.forName(type.getModule(), name);
@@ -149,6 +152,10 @@ final class RecordCompiler<T> {
     }
 
     private static MethodTypeDesc signature(Class<?> result, Class<?>... parameters) {
-        return MethodType.methodType(result, parameters).describeConstable().orElseThrow();
+        ClassDesc[] described = new ClassDesc[parameters.length];
+        for (int i = 0; i < described.length; i++) {
+            described[i] = describe(parameters[i]);
+        }
+        return MethodTypeDesc.of(describe(result), described);
     }
 }
