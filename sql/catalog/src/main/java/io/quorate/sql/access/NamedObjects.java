@@ -1,5 +1,6 @@
 package io.quorate.sql.access;
 
+import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -104,7 +105,17 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
                                     "extension",
                                     "",
                                     name.last()));
-            default -> null;
+            default ->
+                    kind.isGeneric()
+                            ? Stream.ofNullable(
+                                            schema.findObject(
+                                                    CatalogKind.valueOf(kind.name()),
+                                                    usable(name),
+                                                    name.last(),
+                                                    searchPath))
+                                    .map(each -> Securable.of(each, schema))
+                                    .toList()
+                            : null;
         };
     }
 

@@ -278,7 +278,7 @@ public final class StatementPrivileges {
             case ObjectStatement.CreateEnum create -> requireCreate(create.name());
             case ObjectStatement.CreateComposite create -> requireCreate(create.name());
             case ObjectStatement.CreateDomain create -> requireCreate(create.name());
-            case ObjectStatement.CreateCollation create -> requireCreate(create.name());
+            case ObjectStatement.CreateObject create -> requireCreate(create.name());
             case ObjectStatement.RefreshCollation refresh ->
                     requireOwner(ObjectKind.COLLATION, refresh.name());
             case ObjectStatement.RefreshMaterializedView refresh ->

@@ -36,7 +36,7 @@ public record SchemaObjects(
                     SchemaIndex.EMPTY);
 
     /// The system tables that list the objects and parts which can have a comment.
-    private static final List<Long> COMMENTED =
+    public static final List<Long> COMMENTED =
             Stream.concat(
                             CatalogKind.ALL.stream().map(CatalogKind::classOid),
                             Stream.of(

@@ -2,7 +2,7 @@ package io.quorate.sql.ddl;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -14,16 +14,12 @@ import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
-import io.quorate.sql.ddl.collation.CollationChanges;
-import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.policy.PolicyChanges;
-import io.quorate.sql.ddl.publication.PublicationChanges;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.textsearch.ConfigurationChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -33,7 +29,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// COMMENT ON tables, their parts, views and sequences.
+/// COMMENT ON objects and their parts.
 final class Comments {
     private Comments() {}
 
@@ -64,50 +60,17 @@ final class Comments {
             case POLICY ->
                     new CommentTarget(
                             CommentTarget.POLICY, new PolicyChanges(session).oidOf(name), 0);
-            case SCHEMA -> namespace(name, schema);
-            case COLLATION ->
-                    new CommentTarget(
-                            CommentTarget.COLLATION,
-                            new CollationChanges(session).changeable(name).oid(),
-                            0);
-            case TYPE, DOMAIN ->
-                    new CommentTarget(
-                            CommentTarget.TYPE,
-                            type(statement.kind(), name, schema, session).oid(),
-                            0);
+            case TYPE, DOMAIN -> type(statement.kind(), name, schema, session).address();
             case DOMAIN_CONSTRAINT -> domainConstraint(name, schema, session);
-            case EXTENSION ->
-                    new CommentTarget(
-                            CommentTarget.EXTENSION,
-                            Extensions.require(name.last(), schema).oid(),
-                            0);
-            case TEXT_SEARCH_CONFIGURATION ->
-                    new CommentTarget(
-                            CommentTarget.SEARCH_CONFIGURATION,
-                            new ConfigurationChanges(session).require(name).oid(),
-                            0);
-            case PUBLICATION ->
-                    new CommentTarget(
-                            CommentTarget.PUBLICATION,
-                            new PublicationChanges(session).owned(name.last()).oid(),
-                            0);
-            case DATABASE ->
-                    new CommentTarget(
-                            CommentTarget.DATABASE,
-                            schema.catalog().requireDatabase(name.last()).oid(),
-                            0);
-            default ->
+            default -> {
+                if (CatalogKind.of(statement.kind()) == null
+                        || statement.kind() == ObjectKind.ROLE) {
                     throw DdlErrors.unsupported(
                             "COMMENT ON " + statement.kind().sql(), statement.position());
+                }
+                yield new ObjectChanges(session).require(statement.kind(), name).address();
+            }
         };
-    }
-
-    private static CommentTarget namespace(QualifiedName name, Schema schema) {
-        NamespaceDescriptor namespace = schema.namespace(name.last());
-        if (namespace == null) {
-            throw DdlErrors.missingSchema(name.last());
-        }
-        return new CommentTarget(CommentTarget.NAMESPACE, namespace.oid(), 0);
     }
 
     private static TypeDescriptor type(

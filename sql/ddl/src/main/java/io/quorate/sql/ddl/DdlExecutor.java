@@ -17,7 +17,6 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
-import io.quorate.sql.ddl.collation.CollationChanges;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
@@ -511,8 +510,8 @@ public final class DdlExecutor {
         types.createDomain(statement, schemaFor(statement.name(), session), session);
     }
 
-    public void createCollation(ObjectStatement.CreateCollation statement, DdlSession session) {
-        new CollationChanges(session).create(statement, schemaFor(statement.name(), session));
+    public void createObject(ObjectStatement.CreateObject statement, DdlSession session) {
+        new ObjectChanges(session).create(statement, schemaFor(statement.name(), session));
     }
 
     public void addEnumValue(ObjectStatement.AddEnumValue statement, DdlSession session) {
@@ -529,50 +528,6 @@ public final class DdlExecutor {
 
     public void alterDomain(ObjectStatement.AlterDomain statement, DdlSession session) {
         new DomainChanges(meta).apply(statement, session);
-    }
-
-    /// ALTER of a kind without columns.
-    public void alterObject(ObjectStatement.AlterObject statement, DdlSession session) {
-        if (statement.kind() == ObjectKind.COLLATION) {
-            new CollationChanges(session).alter(statement);
-            return;
-        }
-        if (statement.kind() == ObjectKind.SCHEMA
-                && statement.action() instanceof AlterAction.RenameTo rename) {
-            Namespaces.rename(statement.name().last(), rename.name().text(), session);
-            return;
-        }
-        if (statement.kind() == ObjectKind.SCHEMA
-                && statement.action() instanceof AlterAction.OwnerTo change) {
-            Ownership.change(statement.kind(), statement.name(), change.owner(), session);
-            return;
-        }
-        if (statement.kind() == ObjectKind.TYPE || statement.kind() == ObjectKind.DOMAIN) {
-            QualifiedName name = statement.name();
-            switch (statement.action()) {
-                case AlterAction.RenameTo rename -> {
-                    TypeAlterations.move(name, null, rename.name().text(), session);
-                    return;
-                }
-                case AlterAction.SetSchema set -> {
-                    TypeAlterations.move(name, set.schema().text(), name.last(), session);
-                    return;
-                }
-                case AlterAction.OwnerTo change -> {
-                    Ownership.change(statement.kind(), name, change.owner(), session);
-                    return;
-                }
-                default -> {
-                    // Refused below.
-                }
-            }
-        }
-        throw DdlErrors.unsupported(
-                "this form of ALTER " + statement.kind().sql(), statement.position());
-    }
-
-    public void comment(ObjectStatement.CommentOn statement, DdlSession session) {
-        Comments.comment(statement, session);
     }
 
     public void createView(ObjectStatement.CreateView statement, DdlSession session) {

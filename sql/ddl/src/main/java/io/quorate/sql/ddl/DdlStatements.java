@@ -32,7 +32,6 @@ import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
@@ -197,7 +196,7 @@ public final class DdlStatements {
                 yield "CREATE SEQUENCE";
             }
             case ObjectStatement.CommentOn comment -> {
-                ddl.comment(comment, session);
+                Comments.comment(comment, session);
                 yield "COMMENT";
             }
             case ObjectStatement.CreateView create -> {
@@ -216,17 +215,15 @@ public final class DdlStatements {
                 new ConfigurationChanges(session).alter(alter);
                 yield "ALTER TEXT SEARCH CONFIGURATION";
             }
+
             case ObjectStatement.AlterObject alter
-                    when alter.kind() == ObjectKind.TEXT_SEARCH_CONFIGURATION -> {
-                alterSearchConfiguration(alter, session);
-                yield "ALTER TEXT SEARCH CONFIGURATION";
-            }
-            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.DATABASE -> {
-                alterDatabase(alter, session);
+                    when alter.kind() == ObjectKind.DATABASE
+                            && alter.action() instanceof AlterAction.RenameTo rename -> {
+                databases(session).rename(alter.name().last(), rename.name().text());
                 yield "ALTER DATABASE";
             }
             case ObjectStatement.AlterObject alter -> {
-                ddl.alterObject(alter, session);
+                new ObjectChanges(session).alter(alter);
                 yield "ALTER " + alter.kind().sql();
             }
             case ObjectStatement.CreateEnum create -> {
@@ -257,9 +254,9 @@ public final class DdlStatements {
                 ddl.createDomain(create, session);
                 yield "CREATE DOMAIN";
             }
-            case ObjectStatement.CreateCollation create -> {
-                ddl.createCollation(create, session);
-                yield "CREATE COLLATION";
+            case ObjectStatement.CreateObject create -> {
+                ddl.createObject(create, session);
+                yield "CREATE " + create.kind().sql();
             }
             case ObjectStatement.RefreshCollation refresh -> {
                 new CollationChanges(session).refresh(refresh.name());
@@ -347,32 +344,6 @@ public final class DdlStatements {
     private Databases databases(DdlStatementSession session) {
         return new Databases(
                 schemas.env(), meta, sessions, sequences, session, session.processId());
-    }
-
-    private void alterDatabase(ObjectStatement.AlterObject alter, DdlStatementSession session) {
-        String name = alter.name().last();
-        switch (alter.action()) {
-            case AlterAction.RenameTo rename ->
-                    databases(session).rename(name, rename.name().text());
-            case AlterAction.OwnerTo change ->
-                    Ownership.change(databases(session).open(name).oid(), change.owner(), session);
-            default -> throw DdlErrors.unsupported("this form of ALTER DATABASE", alter.position());
-        }
-    }
-
-    private static void alterSearchConfiguration(
-            ObjectStatement.AlterObject alter, DdlSession session) {
-        ConfigurationChanges changes = new ConfigurationChanges(session);
-        QualifiedName name = alter.name();
-        switch (alter.action()) {
-            case AlterAction.RenameTo rename -> changes.move(name, null, rename.name().text());
-            case AlterAction.SetSchema set -> changes.move(name, set.schema().text(), name.last());
-            case AlterAction.OwnerTo change ->
-                    Ownership.change(changes.require(name).oid(), change.owner(), session);
-            default ->
-                    throw DdlErrors.unsupported(
-                            "this form of ALTER " + alter.kind().sql(), alter.position());
-        }
     }
 
     private static void refuseInBlock(String command, DdlStatementSession session) {

@@ -30,6 +30,10 @@ final class AlterStatements {
 
     Statement alter() {
         int position = tokens.expect("alter").position();
+        ObjectKind generic = new ObjectKinds(grammar).acceptGeneric();
+        if (generic != null) {
+            return object(generic, position);
+        }
         Token word = tokens.peek();
         return switch (word.text()) {
             case "table" -> relation(ObjectKind.TABLE, position);
@@ -43,10 +47,10 @@ final class AlterStatements {
                 }
                 yield relation(ObjectKind.MATERIALIZED_VIEW, position);
             }
-            case "schema" -> object(ObjectKind.SCHEMA, position);
+            case "schema" -> object(new ObjectKinds(grammar).kind(), position);
             case "type" -> type(position);
             case "domain" -> domain(position);
-            case "collation" -> collation(position);
+
             case "database" -> database(position);
             case "default" -> grammar.roles.defaultPrivileges(position);
             case "role", "user", "group" ->
@@ -164,21 +168,13 @@ final class AlterStatements {
     }
 
     private Statement object(ObjectKind kind, int position) {
-        tokens.next();
-        QualifiedName name = grammar.names.qualified();
-        AlterAction action = actions.common();
-        if (action == null) {
-            throw tokens.syntaxError();
-        }
-        return new ObjectStatement.AlterObject(kind, name, action, position);
-    }
-
-    private Statement collation(int position) {
-        tokens.next();
         QualifiedName name = grammar.names.qualified();
         AlterAction action = actions.common();
         if (action != null) {
-            return new ObjectStatement.AlterObject(ObjectKind.COLLATION, name, action, position);
+            return new ObjectStatement.AlterObject(kind, name, action, position);
+        }
+        if (kind != ObjectKind.COLLATION) {
+            throw tokens.syntaxError();
         }
         tokens.expect("refresh", "version");
         return new ObjectStatement.RefreshCollation(name, position);

@@ -9,6 +9,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The words for the kinds of object behind DROP, COMMENT ON and GRANT … ON.
 final class ObjectKinds {
@@ -61,6 +63,14 @@ final class ObjectKinds {
         return longest;
     }
 
+    /// Reads the words of a [generic][ObjectKind#isGeneric] kind; null if none stands here.
+    @Nullable ObjectKind acceptGeneric() {
+        return Stream.of(ObjectKind.values())
+                        .anyMatch(each -> each.isGeneric() && matched(each) > 0)
+                ? kind()
+                : null;
+    }
+
     /// Whether a name alone says which one is meant.
     boolean isPlain(ObjectKind kind) {
         return !COMPLEX.contains(kind) && !OF_TABLE.contains(kind);
@@ -88,7 +98,7 @@ final class ObjectKinds {
     private int matched(ObjectKind kind) {
         String[] words = kind.name().toLowerCase(Locale.ROOT).split("_");
         for (int i = 0; i < words.length; i++) {
-            if (!tokens.peek(i).is(words[i])) {
+            if (!tokens.atWord(i, words[i])) {
                 return 0;
             }
         }

@@ -56,6 +56,10 @@ final class ObjectStatements {
 
     /// What follows CREATE, for objects without a persistence.
     Statement create(int position) {
+        ObjectKind generic = kinds.acceptGeneric();
+        if (generic != null) {
+            return createObject(generic, position);
+        }
         if (tokens.atAny("function", "procedure", "aggregate")) {
             return grammar.routines.create(false, position);
         }
@@ -83,9 +87,7 @@ final class ObjectStatements {
         if (tokens.at("database")) {
             return createDatabase(position);
         }
-        if (tokens.accept("collation")) {
-            return createCollation(position);
-        }
+
         if (tokens.at("extension")) {
             return createExtension(position);
         }
@@ -312,12 +314,15 @@ final class ObjectStatements {
         return new ObjectStatement.CreateDomain(name, type, collation, constraints, position);
     }
 
-    private Statement createCollation(int position) {
+    private Statement createObject(ObjectKind kind, int position) {
         boolean ifNotExists = tokens.accept("if", "not", "exists");
         QualifiedName name = grammar.names.qualified();
-        QualifiedName from = tokens.accept("from") ? grammar.names.qualified() : null;
+        QualifiedName from =
+                kind == ObjectKind.COLLATION && tokens.accept("from")
+                        ? grammar.names.qualified()
+                        : null;
         List<Option> options = from == null ? grammar.options.parameters() : List.of();
-        return new ObjectStatement.CreateCollation(ifNotExists, name, options, from, position);
+        return new ObjectStatement.CreateObject(kind, ifNotExists, name, options, from, position);
     }
 
     private Statement createDatabase(int position) {

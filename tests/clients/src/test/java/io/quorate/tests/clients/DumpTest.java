@@ -45,7 +45,7 @@ class DumpTest {
         PARALLEL
     }
 
-    private record Server(String name, String host, int port) {
+    record Server(String name, String host, int port) {
         /// What the program prints; it must succeed.
         String run(String program, String... arguments) throws IOException, InterruptedException {
             List<String> command =

@@ -2,15 +2,9 @@ package io.quorate.sql.ddl.collation;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.CollationDescriptor;
-import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.collation.Collations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
-import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -24,7 +18,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE COLLATION and ALTER COLLATION.
+/// The options of CREATE COLLATION, and REFRESH VERSION.
 public record CollationChanges(DdlSession session) {
     private static final int LOCALE_LENGTH_MAX = 255;
     private static final Set<String> OPTIONS =
@@ -38,30 +32,15 @@ public record CollationChanges(DdlSession session) {
                     "from");
     private static final Pattern BY_CODE_POINT = Pattern.compile("C|POSIX|C\\.(?i:utf-?8)");
 
-    /// @param namespace where it goes
-    public void create(ObjectStatement.CreateCollation statement, String namespace) {
-        SchemaTransaction changes = session.changes();
-        if (!changes.allowsCollations()) {
-            throw ClusterFeature.COLLATIONS.refusal();
-        }
-        refuseTemporary(namespace);
-        String name = statement.name().last();
+    /// Builds the descriptor of a new collation.
+    public CollationDescriptor define(ObjectStatement.CreateObject statement, String namespace) {
         CollationDescriptor like = definition(statement);
-        if (isTaken(namespace, name)) {
-            String message = "collation \"" + name + "\" already exists";
-            if (!statement.ifNotExists()) {
-                throw new QuorateException(ErrorCode.DUPLICATE_OBJECT, message);
-            }
-            session.notice("42710", message + ", skipping");
-            return;
-        }
-        changes.put(
-                new CollationDescriptor(
-                        session.newId(), namespace, name, like.isIcu(), like.locale()));
+        return new CollationDescriptor(
+                session.newId(), namespace, statement.name().last(), like.isIcu(), like.locale());
     }
 
     /// A collation with the provider and locale that the statement asks for.
-    private CollationDescriptor definition(ObjectStatement.CreateCollation statement) {
+    private CollationDescriptor definition(ObjectStatement.CreateObject statement) {
         if (statement.from() != null) {
             return copied(statement.from());
         }
@@ -161,36 +140,6 @@ public record CollationChanges(DdlSession session) {
         return option.text();
     }
 
-    public void alter(ObjectStatement.AlterObject statement) {
-        QualifiedName name = statement.name();
-        switch (statement.action()) {
-            case AlterAction.RenameTo rename -> move(name, null, rename.name().text());
-            case AlterAction.SetSchema set -> move(name, set.schema().text(), name.last());
-            case AlterAction.OwnerTo change ->
-                    Ownership.change(changeable(name).oid(), change.owner(), session);
-            default ->
-                    throw DdlErrors.unsupported(
-                            "this form of ALTER COLLATION", statement.position());
-        }
-    }
-
-    /// @param namespace null to stay in its schema
-    private void move(QualifiedName name, @Nullable String namespace, String newName) {
-        CollationDescriptor collation = changeable(name);
-        String target = namespace == null ? collation.schema() : namespace;
-        refuseTemporary(target);
-        DdlErrors.requireSchema(target, session.changes().known(), 0);
-        if (namespace != null && target.equals(collation.schema())) {
-            return;
-        }
-        if (isTaken(target, newName)) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_OBJECT,
-                    "collation \"%s\" already exists in schema \"%s\"".formatted(newName, target));
-        }
-        session.changes().put(collation.withName(target, newName));
-    }
-
     /// REFRESH VERSION. A collation always has the node's version; an index keeps its own until it is rebuilt.
     public void refresh(QualifiedName name) {
         find(name);
@@ -208,16 +157,6 @@ public record CollationChanges(DdlSession session) {
 
     private CollationDescriptor find(QualifiedName name) {
         return CollationNames.require(name, session.changes().known(), session.searchPath());
-    }
-
-    private boolean isTaken(String namespace, String name) {
-        return Collations.find(namespace, name, session.changes().known(), List.of()) != null;
-    }
-
-    private static void refuseTemporary(String namespace) {
-        if (Schema.isTemporary(namespace)) {
-            throw DdlErrors.unsupported("a temporary collation", 0);
-        }
     }
 
     private static QuorateException redundant() {

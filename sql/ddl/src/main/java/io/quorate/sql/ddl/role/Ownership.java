@@ -8,6 +8,7 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.DefaultRights;
@@ -88,8 +89,9 @@ public final class Ownership {
             if (role == null) {
                 throw Principal.refusal("the session's role may no longer create objects");
             }
+            CatalogObject made = after.object(object.oid());
             List<Grant> grants =
-                    after.collation(object.oid()) != null
+                    made != null && Securable.privilegesOf(made) == null
                             ? null
                             : DefaultPrivileges.of(object, role, after);
             if (owner != RoleDirectory.SUPERUSER || grants != null) {
@@ -100,15 +102,9 @@ public final class Ownership {
 
     private static boolean exists(Securable object, Schema schema) {
         long oid = object.oid();
-        return switch (object.kind()) {
-            case TABLE -> schema.relation(oid) != null;
-            case SEQUENCE -> schema.sequence(oid) != null;
-            case TYPE -> schema.type(oid) != null || schema.collation(oid) != null;
-            case SCHEMA ->
-                    schema.namespaces().stream().anyMatch(namespace -> namespace.oid() == oid);
-            case DATABASE -> schema.catalog().database(oid) != null;
-            case FUNCTION -> schema.routine(oid) != null;
-        };
+        return schema.object(oid) != null
+                || schema.relation(oid) != null
+                || schema.catalog().database(oid) != null;
     }
 
     /// ALTER … OWNER TO.
@@ -140,7 +136,7 @@ public final class Ownership {
                         .withHint(
                                 "The owner of a FOR ALL TABLES or FOR TABLES IN SCHEMA publication must be a superuser.");
             }
-            changes.put(schema.replication().with(publication.withOwner(to)));
+            changes.put(publication.withOwner(to));
             return;
         }
         for (SequenceDescriptor sequence : schema.sequencesOf(object)) {

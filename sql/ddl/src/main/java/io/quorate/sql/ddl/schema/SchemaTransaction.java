@@ -458,6 +458,13 @@ public final class SchemaTransaction {
                 !parent.isPartitioned());
     }
 
+    /// Throws 0A000 if some node does not know the kind.
+    public void requireStorable(CatalogKind kind) {
+        if (kind.feature() != null) {
+            kind.feature().require(manager.env());
+        }
+    }
+
     public void requireNestedDomains() {
         ClusterFeature.NESTED_DOMAINS.require(manager.env());
     }

@@ -2,31 +2,20 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
 import io.quorate.sql.textsearch.catalog.TextSearchObject;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The comments of a database: the stored ones, and those that objects begin with.
 public final class Descriptions {
-    private static final Map<String, Long> CATALOGS =
-            Map.ofEntries(
-                    Map.entry("pg_class", CommentTarget.RELATION),
-                    Map.entry("pg_constraint", CommentTarget.CONSTRAINT),
-                    Map.entry("pg_namespace", CommentTarget.NAMESPACE),
-                    Map.entry("pg_type", CommentTarget.TYPE),
-                    Map.entry("pg_proc", CommentTarget.ROUTINE),
-                    Map.entry("pg_trigger", CommentTarget.TRIGGER),
-                    Map.entry("pg_policy", CommentTarget.POLICY),
-                    Map.entry("pg_collation", CommentTarget.COLLATION),
-                    Map.entry("pg_extension", CommentTarget.EXTENSION),
-                    Map.entry("pg_publication", CommentTarget.PUBLICATION),
-                    Map.entry("pg_database", CommentTarget.DATABASE),
-                    Map.entry("pg_authid", CommentTarget.ROLE));
 
     private Descriptions() {}
 
@@ -52,9 +41,11 @@ public final class Descriptions {
                         : object.description();
             }
         }
-        for (Map.Entry<String, Long> each : CATALOGS.entrySet()) {
-            if (catalog == null || catalog.equals(each.getKey())) {
-                CommentTarget target = new CommentTarget(each.getValue(), oid, column);
+        Relation table =
+                catalog == null ? null : schema.find(Schema.PG_CATALOG, catalog, List.of());
+        for (long classOid : SchemaObjects.COMMENTED) {
+            if (catalog == null || (table != null && table.oid() == classOid)) {
+                CommentTarget target = new CommentTarget(classOid, oid, column);
                 String text = schema.comments().get(target);
                 if (text == null && target.hasInitialComment()) {
                     text = initial(schema).get(target);

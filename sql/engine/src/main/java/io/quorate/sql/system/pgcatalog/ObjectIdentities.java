@@ -2,8 +2,8 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.CollationDescriptor;
-import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.CatalogKind;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineTypes;
@@ -80,7 +80,8 @@ public final class ObjectIdentities {
                     case (int) CommentTarget.CONSTRAINT -> constraint(oid);
                     case (int) CommentTarget.TRIGGER -> trigger(oid);
                     case (int) CommentTarget.POLICY -> policy(oid);
-                    case (int) CommentTarget.COLLATION -> collation(Collations.byOid(oid, schema));
+                    case (int) CommentTarget.COLLATION ->
+                            of(CatalogKind.COLLATION, Collations.byOid(oid, schema));
                     case (int) Oids.PG_ATTRDEF -> columnDefault(oid);
                     case (int) Oids.PG_REWRITE -> rule(schema.relation(oid));
                     case (int) CommentTarget.NAMESPACE ->
@@ -91,18 +92,12 @@ public final class ObjectIdentities {
                                             .map(Map.Entry::getKey)
                                             .findAny()
                                             .orElse(null));
-                    case (int) CommentTarget.EXTENSION ->
-                            Identity.unqualified(
-                                    "extension",
-                                    schema.database().extensions().stream()
-                                            .filter(each -> each.oid() == oid)
-                                            .map(DatabaseDescriptor.Extension::name)
-                                            .findAny()
-                                            .orElse(null));
-                    case (int) CommentTarget.DATABASE -> database(schema.catalog().database(oid));
+
+                    case (int) CommentTarget.DATABASE ->
+                            of(CatalogKind.DATABASE, schema.catalog().database(oid));
                     case (int) CommentTarget.ROLE ->
                             Identity.unqualified("role", names.roleName(oid));
-                    default -> ofTextSearch(catalog, oid);
+                    default -> other(catalog, oid);
                 };
         return List.of(
                 new TypedDatum(SqlType.TEXT, found.type()),
@@ -111,7 +106,7 @@ public final class ObjectIdentities {
                 new TypedDatum(SqlType.TEXT, found.text()));
     }
 
-    private Identity ofTextSearch(long catalog, long oid) {
+    private Identity other(long catalog, long oid) {
         for (TextSearchKind kind : TextSearchKind.values()) {
             if (kind.catalogOid() == catalog) {
                 TextSearchObject found = new TextSearchCatalog(schema).byOid(kind, oid);
@@ -122,6 +117,11 @@ public final class ObjectIdentities {
                                 found.schema(),
                                 found.name(),
                                 qualified(found.schema(), found.name()));
+            }
+        }
+        for (CatalogKind kind : CatalogKind.ALL) {
+            if (kind.classOid() == catalog) {
+                return of(kind, schema.object(oid));
             }
         }
         throw new QuorateException(
@@ -135,18 +135,17 @@ public final class ObjectIdentities {
                 : Identity.on("rule", null, "_RETURN", view);
     }
 
-    private static Identity collation(@Nullable CollationDescriptor found) {
-        return found == null
-                ? Identity.missing("collation")
-                : new Identity(
-                        "collation",
-                        found.schema(),
-                        found.name(),
-                        qualified(found.schema(), found.name()));
-    }
-
-    private static Identity database(@Nullable DatabaseDescriptor database) {
-        return Identity.unqualified("database", database == null ? null : database.name());
+    private static Identity of(CatalogKind kind, @Nullable CatalogObject found) {
+        if (found == null || found.catalogKind() != kind) {
+            return Identity.missing(kind.noun());
+        }
+        return found instanceof CatalogObject.InSchema member
+                ? new Identity(
+                        kind.noun(),
+                        member.schema(),
+                        member.name(),
+                        qualified(member.schema(), member.name()))
+                : Identity.unqualified(kind.noun(), found.name());
     }
 
     private Identity relation(long oid, int column) {

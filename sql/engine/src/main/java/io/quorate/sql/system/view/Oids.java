@@ -1,15 +1,9 @@
 package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
-import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.catalog.ViewDescriptor;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -67,15 +61,9 @@ public final class Oids {
     public static Map<String, Long> listedSchemas(Schema schema) {
         Map<String, Long> all = schemas(schema);
         boolean isUsed =
-                Stream.of(
-                                schema.tables().stream().map(TableDescriptor::schema),
-                                schema.parts().stream().map(TablePart::schema),
-                                schema.views().stream().map(ViewDescriptor::schema),
-                                schema.sequences().stream().map(SequenceDescriptor::schema),
-                                schema.routines().stream().map(RoutineDescriptor::schema),
-                                schema.collations().stream().map(CollationDescriptor::schema),
-                                schema.types().stream().map(TypeDescriptor::schema))
-                        .flatMap(names -> names)
+                Stream.concat(
+                                schema.objects().all().stream().map(each -> each.schemaIn(schema)),
+                                schema.parts().stream().map(TablePart::schema))
                         .anyMatch(INTERNAL_SCHEMA::equals);
         if (!isUsed) {
             all.remove(INTERNAL_SCHEMA);

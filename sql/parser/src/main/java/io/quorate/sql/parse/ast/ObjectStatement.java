@@ -320,8 +320,11 @@ public sealed interface ObjectStatement extends Statement {
         DROP_IF_EXISTS
     }
 
-    /// @param options empty with `FROM`
-    record CreateCollation(
+    /// CREATE of a [generic][ObjectKind#isGeneric] kind.
+    ///
+    /// @param from the collation that is copied in place of options; null for every other kind
+    record CreateObject(
+            ObjectKind kind,
             boolean ifNotExists,
             QualifiedName name,
             List<Option> options,

@@ -148,9 +148,12 @@ public final class Tokens {
 
     /// Whether the current token is this word, whether or not it is a keyword of PostgreSQL.
     public boolean atWord(String word) {
-        return peek().isLabel()
-                && peek().text().equals(word)
-                && source.charAt(peek().start()) != '"';
+        return atWord(0, word);
+    }
+
+    public boolean atWord(int ahead, String word) {
+        Token token = peek(ahead);
+        return token.isLabel() && token.text().equals(word) && source.charAt(token.start()) != '"';
     }
 
     public boolean accept(String first) {

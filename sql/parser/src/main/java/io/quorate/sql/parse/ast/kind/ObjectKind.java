@@ -16,7 +16,7 @@ public enum ObjectKind {
     FOREIGN_TABLE,
     CONSTRAINT,
     DOMAIN_CONSTRAINT,
-    COLLATION,
+    COLLATION(true),
     CONVERSION,
     EXTENSION,
     STATISTICS,
@@ -44,7 +44,23 @@ public enum ObjectKind {
     TEXT_SEARCH_DICTIONARY,
     TEXT_SEARCH_PARSER,
     TEXT_SEARCH_TEMPLATE,
-    TRANSFORM;
+    TRANSFORM,
+    ;
+
+    private final boolean isGeneric;
+
+    ObjectKind() {
+        this(false);
+    }
+
+    ObjectKind(boolean isGeneric) {
+        this.isGeneric = isGeneric;
+    }
+
+    /// Whether the kind has the generic statements: `CREATE kind name (option = value, …)`, RENAME TO, SET SCHEMA and OWNER TO.
+    public boolean isGeneric() {
+        return isGeneric;
+    }
 
     /// The words of SQL: `MATERIALIZED VIEW`.
     public String sql() {
