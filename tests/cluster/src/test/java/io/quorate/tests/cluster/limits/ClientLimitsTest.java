@@ -246,13 +246,16 @@ final class ClientLimitsTest {
     }
 
     @Test
-    void notices() throws IOException {
-        refused(
-                connect()
-                        .query(
-                                "SELECT count(set_config('enable_hashagg', 'off', true)) FROM generate_series(1, 100000000)"),
-                "54000",
-                "session state");
+    void noticesAreStreamedAndWaitForTheClient() throws IOException {
+        String notices =
+                "SELECT count(set_config('enable_hashagg', 'off', true)) FROM generate_series(1, %d)";
+        RawClient stalled = connect();
+        stalled.send('Q', notices.formatted(100_000_000) + '\0');
+        stalled.flush();
+        stalled.awaitAnswer();
+        int count = FULL ? 2_000_000 : 50_000;
+        assertThat(connect().query(notices.formatted(count))).isEqualTo(Integer.toString(count));
+        assertThat(heldBytes()).isLessThan(4 * MB);
     }
 
     @Test
