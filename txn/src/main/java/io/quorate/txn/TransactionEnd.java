@@ -223,7 +223,9 @@ final class TransactionEnd {
             case AbortReason.SchemaChanged() ->
                     Conflicts.rolledBack("a table it uses was altered meanwhile", false);
             case AbortReason.Failed(QuorateException error) ->
-                    plan.optimistic() && error.code() == ErrorCode.DEADLOCK_DETECTED
+                    plan.optimistic()
+                                    && !writes.isBlind()
+                                    && error.code() == ErrorCode.DEADLOCK_DETECTED
                             ? Conflicts.rolledBack(error.message(), rerun)
                             : error;
             case AbortReason.Unreachable _ when Cancellation.isWanted() -> Cancellation.error();

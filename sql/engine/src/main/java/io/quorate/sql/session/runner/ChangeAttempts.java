@@ -77,6 +77,12 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     @Override
     public StatementResult run() {
         isCommitting = false;
+        CompiledPlan last = statement.lastPlan();
+        if (failedTransactions + restarts > 0 && last != null && last.callsVolatileRoutine()) {
+            // The commit that it conflicted with may have replaced the routine, which no lock
+            // shows.
+            visibleSchema.reload();
+        }
         Admitted admitted = runner.admit(statement, this, failedTransactions + restarts == 0);
         if (standsAlone && mayRunStatements(admitted.plan())) {
             runner.sequences().startJournal();

@@ -101,4 +101,9 @@ public final class VisibleSchema {
                     "cannot execute " + command + " in a read-only transaction");
         }
     }
+
+    /// Reads the catalog, which may have a committed change that was not announced yet.
+    public void reload() {
+        schemas.reload();
+    }
 }

@@ -53,8 +53,26 @@ final class UnannouncedChangesTest {
         assertThat(behind.query("INSERT INTO c1 VALUES (1) RETURNING e")).isEqualTo("1");
     }
 
+    @Test
+    void aStatementThatRunsAgainCallsTheRoutineOfItsNewSnapshot() {
+        String define =
+                "CREATE OR REPLACE FUNCTION f() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN %d;END'";
+        admin.run("ALTER TABLE p ADD n int DEFAULT 0; " + define.formatted(1));
+        admin.run("BEGIN; UPDATE p SET n = 10; " + define.formatted(2));
+        behind.run("SET statement_forwarding = off; BEGIN");
+        var update = behind.start("UPDATE p SET n = n + f()");
+        scenario.world.runFor(Duration.ofMillis(80));
+        commitUnannounced();
+        assertThat(update.isDone()).isTrue();
+        assertThat(behind.query("SELECT n FROM p")).isEqualTo("12");
+    }
+
     private void commitUnannounced(String migration) {
         admin.run("BEGIN; " + migration);
+        commitUnannounced();
+    }
+
+    private void commitUnannounced() {
         scenario.world.network().cut(new NodeId(2), new NodeId(3));
         var commit = admin.start("COMMIT");
         scenario.world.runFor(Duration.ofMillis(80));
