@@ -27,6 +27,9 @@ public abstract class ForwardingTransaction<D extends Transaction> implements In
     }
 
     @Override
+    public abstract @Nullable InternalView view();
+
+    @Override
     public Timestamp start() {
         return transaction.start();
     }
