@@ -81,6 +81,11 @@ public final class Codecs {
         return new Containers.ListOf<>(element);
     }
 
+    /// For a nullable component: a presence byte, then the value.
+    public static <T> ComponentCodec<?> nullable(Codec<T> codec) {
+        return new Containers.NullOr<>(codec);
+    }
+
     /// For a nullable component without a presence byte: null is written as a value that never occurs.
     public static <T> ComponentCodec<?> nullAs(T sentinel, Codec<T> codec) {
         return new Containers.NullAs<>(sentinel, codec);

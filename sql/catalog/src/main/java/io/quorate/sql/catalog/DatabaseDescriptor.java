@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.codec.Fixed;
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record DatabaseDescriptor(
         long oid,
         String name,
-        int connectionLimit,
+        @Fixed int connectionLimit,
         boolean allowsConnections,
         boolean isTemplate,
         Map<String, String> settings,

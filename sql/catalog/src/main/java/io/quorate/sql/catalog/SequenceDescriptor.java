@@ -154,6 +154,7 @@ public record SequenceDescriptor(
     public SequenceDescriptor renumbered(IdMap ids) {
         return RecordCopy.of(this)
                 .map(SequenceDescriptor::oid, ids::id)
+                .map(SequenceDescriptor::type, ids::type)
                 .map(SequenceDescriptor::ownerTable, ids::id)
                 .map(
                         SequenceDescriptor::restart,

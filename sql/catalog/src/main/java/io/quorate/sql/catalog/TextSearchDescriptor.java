@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.codec.OneByte;
 import io.quorate.sql.catalog.copy.IdMap;
 import java.util.List;
 
@@ -14,7 +15,7 @@ public record TextSearchDescriptor(
 
     /// @param tokenType the parser's id
     /// @param dictionaries their oids, which are the same in every database; at least one
-    public record Mapping(int tokenType, List<Long> dictionaries) {
+    public record Mapping(@OneByte int tokenType, List<Long> dictionaries) {
         public Mapping {
             dictionaries = List.copyOf(dictionaries);
         }

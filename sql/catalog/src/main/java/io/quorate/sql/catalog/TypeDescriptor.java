@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.codec.Fixed;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.copy.IdMap;
@@ -81,7 +82,7 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
 
     /// @param order the value that rows and keys hold: it never changes, and there is room between two
     ///     for more
-    record Label(long oid, long order, String text) {
+    record Label(long oid, @Fixed long order, String text) {
         /// Between two labels of a new type. Types from earlier releases have 2^20.
         public static final long STEP = 1L << 32;
     }

@@ -3,13 +3,12 @@ package io.quorate.sql.catalog.codec;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
-import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.type.collation.Collation;
 import io.quorate.sql.type.collation.IcuLocale;
 import org.jspecify.annotations.Nullable;
 
-/// Collations, and the references of other descriptors to them, as bytes.
-public final class CollationCodec {
+/// The references of descriptors to collations, as bytes.
+final class CollationCodec {
     /// Set in a byte of a column, index column or domain if a reference follows that byte.
     private static final int FOLLOWS = 0x40;
 
@@ -17,23 +16,6 @@ public final class CollationCodec {
     record Flagged(int value, @Nullable Collation collation) {}
 
     private CollationCodec() {}
-
-    public static ByteSlice write(CollationDescriptor collation) {
-        ByteWriter out = new ByteWriter(64);
-        out.putByte(DescriptorCodec.VERSION);
-        out.putVarLong(collation.oid());
-        out.putString(collation.schema());
-        out.putString(collation.name());
-        out.putBoolean(collation.isIcu());
-        out.putString(collation.locale());
-        return out.toSlice();
-    }
-
-    public static CollationDescriptor read(ByteSlice bytes) {
-        ByteReader in = DescriptorCodec.open(bytes);
-        return new CollationDescriptor(
-                in.getVarLong(), in.getString(), in.getString(), in.getBoolean(), in.getString());
-    }
 
     /// Without a collation it writes the byte alone, as older releases do.
     static void writeFlagged(int value, @Nullable Collation collation, ByteWriter out) {

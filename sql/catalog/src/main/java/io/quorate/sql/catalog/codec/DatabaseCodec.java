@@ -3,19 +3,40 @@ package io.quorate.sql.catalog.codec;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
+import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.TextSearchDescriptor;
-import java.util.LinkedHashMap;
+import io.quorate.sql.catalog.copy.RecordCopy;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Databases as bytes.
 public final class DatabaseCodec {
     private static final int VERSION = 1;
+
+    private static final Codec<List<Publication.Action>> ACTIONS =
+            Codecs.mapped(PartCodecs.bits(Publication.Action.class), Set::copyOf, List::copyOf);
+    private static final Codec<Publication> PUBLICATION =
+            Codecs.record(Publication.class).with("actions", ACTIONS);
+    private static final Codec<Replication.Identity> IDENTITY =
+            Codecs.record(Replication.Identity.class).with("kind", PartCodecs.LETTER);
+    private static final Codec<Replication> REPLICATION =
+            Codecs.record(Replication.class)
+                    .with("publications", Codecs.list(PUBLICATION))
+                    .with("identities", Codecs.list(IDENTITY));
+    private static final Codec<List<TextSearchDescriptor>> CONFIGURATIONS =
+            Codecs.list(TextSearchDescriptor.class);
+
+    /// The components that every release reads. The other two follow only if they are in use.
+    private static final Codec<DatabaseDescriptor> HEAD =
+            Codecs.record(DatabaseDescriptor.class)
+                    .without("searchConfigurations", List.of())
+                    .without("replication", Replication.NONE);
 
     private DatabaseCodec() {}
 
@@ -27,34 +48,13 @@ public final class DatabaseCodec {
         if (database == null) {
             return out.toSlice();
         }
-        out.putVarLong(database.oid());
-        out.putString(database.name());
-        out.putInt(database.connectionLimit());
-        out.putBoolean(database.allowsConnections());
-        out.putBoolean(database.isTemplate());
-        DescriptorCodec.writeList(
-                List.copyOf(database.settings().entrySet()),
-                out,
-                (setting, to) -> {
-                    to.putString(setting.getKey());
-                    to.putString(setting.getValue());
-                });
-        DescriptorCodec.writeList(
-                database.extensions(),
-                out,
-                (extension, to) -> {
-                    to.putVarLong(extension.oid());
-                    to.putString(extension.name());
-                    to.putVarLong(extension.namespace());
-                });
-        out.putBoolean(database.hasInitialPublic());
+        HEAD.write(database, out);
         boolean replicates = !database.replication().equals(Replication.NONE);
         if (replicates || !database.searchConfigurations().isEmpty()) {
-            DescriptorCodec.writeList(
-                    database.searchConfigurations(), out, DatabaseCodec::writeConfiguration);
+            CONFIGURATIONS.write(database.searchConfigurations(), out);
         }
         if (replicates) {
-            ReplicationCodec.write(database.replication(), out);
+            REPLICATION.write(database.replication(), out);
         }
         return out.toSlice();
     }
@@ -69,58 +69,14 @@ public final class DatabaseCodec {
         if (!in.getBoolean()) {
             return null;
         }
-        return new DatabaseDescriptor(
-                in.getVarLong(),
-                in.getString(),
-                in.getInt(),
-                in.getBoolean(),
-                in.getBoolean(),
-                readSettings(in),
-                DescriptorCodec.readList(
-                        in,
-                        each ->
-                                new Extension(
-                                        each.getVarLong(), each.getString(), each.getVarLong())),
-                in.getBoolean(),
-                in.remaining() == 0
-                        ? List.of()
-                        : DescriptorCodec.readList(in, DatabaseCodec::readConfiguration),
-                in.remaining() == 0 ? Replication.NONE : ReplicationCodec.read(in));
-    }
-
-    private static void writeConfiguration(TextSearchDescriptor configuration, ByteWriter out) {
-        out.putVarLong(configuration.oid());
-        out.putString(configuration.name());
-        out.putVarLong(configuration.namespace());
-        out.putVarLong(configuration.owner());
-        DescriptorCodec.writeList(
-                configuration.mappings(),
-                out,
-                (mapping, to) -> {
-                    to.putByte(mapping.tokenType());
-                    DescriptorCodec.writeList(
-                            mapping.dictionaries(), to, (oid, into) -> into.putVarLong(oid));
-                });
-    }
-
-    private static TextSearchDescriptor readConfiguration(ByteReader in) {
-        return new TextSearchDescriptor(
-                in.getVarLong(),
-                in.getString(),
-                in.getVarLong(),
-                in.getVarLong(),
-                DescriptorCodec.readList(
-                        in,
-                        each ->
-                                new TextSearchDescriptor.Mapping(
-                                        each.getByte(),
-                                        DescriptorCodec.readList(each, ByteReader::getVarLong))));
-    }
-
-    private static Map<String, String> readSettings(ByteReader in) {
-        Map<String, String> settings = new LinkedHashMap<>();
-        DescriptorCodec.readList(in, each -> Map.entry(each.getString(), each.getString()))
-                .forEach(setting -> settings.put(setting.getKey(), setting.getValue()));
-        return settings;
+        DatabaseDescriptor head = HEAD.read(in);
+        return in.remaining() == 0
+                ? head
+                : RecordCopy.of(head)
+                        .set(DatabaseDescriptor::searchConfigurations)
+                        .to(CONFIGURATIONS.read(in))
+                        .set(DatabaseDescriptor::replication)
+                        .to(in.remaining() == 0 ? Replication.NONE : REPLICATION.read(in))
+                        .build();
     }
 }

@@ -24,6 +24,7 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RowSecurity;
+import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.catalog.statistics.TableStatistics;
@@ -152,12 +153,12 @@ public final class DescriptorCodec {
         out.putVarLong(table.blockedIn());
         writeList(table.foreignKeys(), out, DescriptorCodec::writeForeignKey);
         if (hasTriggers) {
-            TriggerCodec.write(table.triggers(), out);
+            PartCodecs.TRIGGERS.write(table.triggers(), out);
         }
         MaterializedQuery query = table.query();
         out.putBoolean(query != null);
         if (query != null) {
-            StoredQueryCodec.write(query.definition(), out);
+            PartCodecs.QUERY.write(query.definition(), out);
             out.putBoolean(query.populated());
         }
         TableStatistics statistics = table.statistics();
@@ -168,10 +169,10 @@ public final class DescriptorCodec {
         PartitionCodec.write(table.partitioning(), out);
         out.putVarInt(table.replicas());
         if (inherits) {
-            PartitionCodec.write(table.inheritance(), out);
+            PartitionCodec.INHERITANCE.write(table.inheritance(), out);
         }
         if (isSecured) {
-            RowSecurityCodec.write(table.rowSecurity(), out);
+            PartCodecs.ROW_SECURITY.write(table.rowSecurity(), out);
         }
         return out.toSlice();
     }
@@ -201,10 +202,10 @@ public final class DescriptorCodec {
                         ? readList(in, each -> readForeignKey(each, version))
                         : List.of();
         List<TriggerDescriptor> triggers =
-                version >= WITH_TRIGGERS ? TriggerCodec.read(in) : List.of();
+                version >= WITH_TRIGGERS ? PartCodecs.TRIGGERS.read(in) : List.of();
         MaterializedQuery query =
                 version >= QUERIES_SINCE && in.getBoolean()
-                        ? new MaterializedQuery(StoredQueryCodec.read(in, version), in.getBoolean())
+                        ? new MaterializedQuery(readQuery(in, version), in.getBoolean())
                         : null;
         TableStatistics statistics =
                 version >= STATISTICS_SINCE && in.getBoolean()
@@ -229,8 +230,10 @@ public final class DescriptorCodec {
                 parts == null ? null : parts.mapKeys(key -> expression(key, version)),
                 statistics,
                 version >= REPLICAS_SINCE ? in.getVarInt() : 0,
-                version >= WITH_INHERITANCE ? PartitionCodec.readInheritance(in) : Inheritance.NONE,
-                version >= WITH_ROW_SECURITY ? RowSecurityCodec.read(in) : RowSecurity.NONE);
+                version >= WITH_INHERITANCE
+                        ? PartitionCodec.INHERITANCE.read(in)
+                        : Inheritance.NONE,
+                version >= WITH_ROW_SECURITY ? PartCodecs.ROW_SECURITY.read(in) : RowSecurity.NONE);
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -247,18 +250,13 @@ public final class DescriptorCodec {
                     writeType(column.type(), to);
                     CollationCodec.writeFlagged(column.updatable() ? 1 : 0, column.collation(), to);
                 });
-        StoredQueryCodec.write(view.query(), out);
-        out.putByte(
-                switch (view.checkOption()) {
-                    case NONE -> 0;
-                    case LOCAL -> 1;
-                    case CASCADED -> 2;
-                });
+        PartCodecs.QUERY.write(view.query(), out);
+        PartCodecs.CHECK_OPTION.write(view.checkOption(), out);
         out.putBoolean(view.updatable());
         out.putBoolean(view.isSecurityBarrier());
         out.putBoolean(view.isSecurityInvoker());
         if (!view.triggers().isEmpty()) {
-            TriggerCodec.write(view.triggers(), out);
+            PartCodecs.TRIGGERS.write(view.triggers(), out);
         }
         return out.toSlice();
     }
@@ -271,12 +269,12 @@ public final class DescriptorCodec {
                 in.getString(),
                 in.getString(),
                 readList(in, each -> readViewColumn(each, version)),
-                StoredQueryCodec.read(in, version),
-                version < UPDATABLE_SINCE ? CheckOption.NONE : readCheckOption(in),
+                readQuery(in, version),
+                version < UPDATABLE_SINCE ? CheckOption.NONE : PartCodecs.CHECK_OPTION.read(in),
                 version >= UPDATABLE_SINCE && in.getBoolean(),
                 version >= VIEW_SECURITY_SINCE && in.getBoolean(),
                 version >= VIEW_SECURITY_SINCE && in.getBoolean(),
-                version >= WITH_TRIGGERS ? TriggerCodec.read(in) : List.of());
+                version >= WITH_TRIGGERS ? PartCodecs.TRIGGERS.read(in) : List.of());
     }
 
     private static ViewColumn readViewColumn(ByteReader in, int version) {
@@ -287,16 +285,6 @@ public final class DescriptorCodec {
         }
         CollationCodec.Flagged updatable = CollationCodec.readFlagged(in);
         return new ViewColumn(name, type, updatable.value() != 0, updatable.collation());
-    }
-
-    private static CheckOption readCheckOption(ByteReader in) {
-        int code = in.getByte();
-        return switch (code) {
-            case 0 -> CheckOption.NONE;
-            case 1 -> CheckOption.LOCAL;
-            case 2 -> CheckOption.CASCADED;
-            default -> throw new CorruptBytes("check option " + code);
-        };
     }
 
     public static ByteSlice write(CommentTarget target, String text) {
@@ -378,6 +366,15 @@ public final class DescriptorCodec {
         return version;
     }
 
+    private static StoredQuery readQuery(ByteReader in, int version) {
+        return version >= BOUND_SINCE
+                ? PartCodecs.QUERY.read(in)
+                : new StoredQuery(
+                        expression(in.getString(), version),
+                        List.of(),
+                        readList(in, ByteReader::getString));
+    }
+
     private static void writeColumn(ColumnDescriptor column, ByteWriter out) {
         out.putVarInt(column.id());
         out.putString(column.name());
@@ -385,20 +382,10 @@ public final class DescriptorCodec {
         CollationCodec.writeFlagged(column.notNull() ? 1 : 0, column.collation(), out);
         writeOptional(
                 column.defaultSql() == null ? null : ByteSlice.utf8(column.defaultSql()), out);
-        out.putByte(
-                switch (column.identity()) {
-                    case NONE -> 0;
-                    case ALWAYS -> 1;
-                    case BY_DEFAULT -> 2;
-                });
+        PartCodecs.IDENTITY.write(column.identity(), out);
         writeOptional(column.missing(), out);
         out.putVarLong(column.domain());
-        out.putByte(
-                switch (column.generation()) {
-                    case NONE -> 0;
-                    case STORED -> 1;
-                    case HIDDEN -> 2;
-                });
+        PartCodecs.GENERATION.write(column.generation(), out);
         out.putVarInt(column.dimensions());
     }
 
@@ -408,17 +395,11 @@ public final class DescriptorCodec {
         SqlType type = readType(in);
         CollationCodec.Flagged notNull = CollationCodec.readFlagged(in);
         ByteSlice defaultSql = readOptional(in);
-        int identityCode = in.getByte();
-        Identity identity =
-                switch (identityCode) {
-                    case 0 -> Identity.NONE;
-                    case 1 -> Identity.ALWAYS;
-                    case 2 -> Identity.BY_DEFAULT;
-                    default -> throw new CorruptBytes("identity kind " + identityCode);
-                };
+        Identity identity = PartCodecs.IDENTITY.read(in);
         ByteSlice missing = readOptional(in);
         long domain = version < DOMAINS_SINCE ? 0 : in.getVarLong();
-        Generation generation = version < GENERATED_SINCE ? Generation.NONE : readGeneration(in);
+        Generation generation =
+                version < GENERATED_SINCE ? Generation.NONE : PartCodecs.GENERATION.read(in);
         return new ColumnDescriptor(
                 id,
                 name,
@@ -431,16 +412,6 @@ public final class DescriptorCodec {
                 generation,
                 version >= DIMENSIONS_SINCE ? in.getVarInt() : type.isArray() ? 1 : 0,
                 notNull.collation());
-    }
-
-    private static Generation readGeneration(ByteReader in) {
-        int code = in.getByte();
-        return switch (code) {
-            case 0 -> Generation.NONE;
-            case 1 -> Generation.STORED;
-            case 2 -> Generation.HIDDEN;
-            default -> throw new CorruptBytes("generation kind " + code);
-        };
     }
 
     private static void writeIndex(IndexDescriptor index, ByteWriter out) {
@@ -456,7 +427,7 @@ public final class DescriptorCodec {
         writeOptional(index.constraint() == null ? null : ByteSlice.utf8(index.constraint()), out);
         out.putVarInt(index.predicateId());
         out.putVarLong(index.storage());
-        writeDeferral(index.deferral(), out);
+        PartCodecs.DEFERRAL.write(index.deferral(), out);
         writeList(index.includedIds(), out, (id, to) -> to.putVarInt(id));
         index.orders()
                 .forEach(order ->
@@ -469,7 +440,7 @@ public final class DescriptorCodec {
                     case DROPPING -> 3;
                 });
         if (!index.attributes().isEmpty()) {
-            writeList(index.attributes(), out, IndexAttributeCodec::write);
+            PartCodecs.INDEX_ATTRIBUTES.write(index.attributes(), out);
         }
     }
 
@@ -499,9 +470,7 @@ public final class DescriptorCodec {
                 readOrders(in, version, columnIds.size()),
                 readState(in, version),
                 (flags & NULLS_NOT_DISTINCT) != 0,
-                (flags & HAS_ATTRIBUTES) == 0
-                        ? List.of()
-                        : readList(in, IndexAttributeCodec::read));
+                (flags & HAS_ATTRIBUTES) == 0 ? List.of() : PartCodecs.INDEX_ATTRIBUTES.read(in));
     }
 
     private static IndexDescriptor.State readState(ByteReader in, int version) {
@@ -558,30 +527,12 @@ public final class DescriptorCodec {
         out.putString(key.onUpdate().code());
         out.putString(key.onDelete().code());
         writeList(key.onDeleteColumnIds(), out, (id, to) -> to.putVarInt(id));
-        writeDeferral(key.deferral(), out);
+        PartCodecs.DEFERRAL.write(key.deferral(), out);
         out.putBoolean(key.validated());
     }
 
-    private static void writeDeferral(Deferral deferral, ByteWriter out) {
-        out.putByte(
-                switch (deferral) {
-                    case NOT_DEFERRABLE -> 0;
-                    case INITIALLY_IMMEDIATE -> 1;
-                    case INITIALLY_DEFERRED -> 2;
-                });
-    }
-
     private static Deferral readDeferral(ByteReader in, int version) {
-        if (version < DEFERRALS_SINCE) {
-            return Deferral.NOT_DEFERRABLE;
-        }
-        int code = in.getByte();
-        return switch (code) {
-            case 0 -> Deferral.NOT_DEFERRABLE;
-            case 1 -> Deferral.INITIALLY_IMMEDIATE;
-            case 2 -> Deferral.INITIALLY_DEFERRED;
-            default -> throw new CorruptBytes("deferral " + code);
-        };
+        return version < DEFERRALS_SINCE ? Deferral.NOT_DEFERRABLE : PartCodecs.DEFERRAL.read(in);
     }
 
     private static ForeignKeyDescriptor readForeignKey(ByteReader in, int version) {

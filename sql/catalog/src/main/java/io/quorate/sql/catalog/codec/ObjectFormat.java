@@ -2,8 +2,11 @@ package io.quorate.sql.catalog.codec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.CollationDescriptor;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +30,7 @@ public record ObjectFormat<T extends CatalogObject>(
                             "mn",
                             DescriptorCodec::readNamespace,
                             DescriptorCodec::write),
-                    new ObjectFormat<>(
-                            CatalogKind.COLLATION,
-                            "mo",
-                            CollationCodec::read,
-                            CollationCodec::write),
+                    derived(CatalogKind.COLLATION, "mo", Codecs.of(CollationDescriptor.class)),
                     new ObjectFormat<>(
                             CatalogKind.ROLE, "mr", RoleCodec::readRole, RoleCodec::write),
                     new ObjectFormat<>(
@@ -44,14 +43,23 @@ public record ObjectFormat<T extends CatalogObject>(
                             "mt",
                             DescriptorCodec::readTable,
                             DescriptorCodec::write),
-                    new ObjectFormat<>(
-                            CatalogKind.ROUTINE, "mu", RoutineCodec::read, RoutineCodec::write),
+                    derived(CatalogKind.ROUTINE, "mu", RoutineCodec.ROUTINE),
                     new ObjectFormat<>(
                             CatalogKind.VIEW,
                             "mw",
                             DescriptorCodec::readView,
                             DescriptorCodec::write),
                     new ObjectFormat<>(CatalogKind.TYPE, "my", TypeCodec::read, TypeCodec::write));
+
+    /// A format whose values are a version byte and a record.
+    private static <T extends CatalogObject> ObjectFormat<T> derived(
+            CatalogKind kind, String prefix, Codec<T> codec) {
+        return new ObjectFormat<>(
+                kind,
+                prefix,
+                bytes -> codec.read(DescriptorCodec.open(bytes)),
+                object -> Codecs.encode(Codecs.versioned(DescriptorCodec.VERSION, codec), object));
+    }
 
     public static ObjectFormat<?> of(CatalogKind kind) {
         for (ObjectFormat<?> format : ALL) {

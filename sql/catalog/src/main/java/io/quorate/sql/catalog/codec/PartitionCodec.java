@@ -2,6 +2,8 @@ package io.quorate.sql.catalog.codec;
 
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.PartitionIndex;
@@ -35,6 +37,12 @@ final class PartitionCodec {
 
     private static final int WITH_INDEXES = 14;
 
+    private static final Codec<Strategy> STRATEGY = Codecs.of(Strategy.class);
+    private static final Codec<Bound> BOUND =
+            Codecs.of(PartitionCodec::writeBound, PartitionCodec::readBound);
+    static final Codec<Inheritance> INHERITANCE =
+            Codecs.record(Inheritance.class).with("bound", Codecs.nullable(BOUND));
+
     private PartitionCodec() {}
 
     static void write(@Nullable Partitioning partitioning, ByteWriter out) {
@@ -42,7 +50,7 @@ final class PartitionCodec {
         if (partitioning == null) {
             return;
         }
-        writeStrategy(partitioning.strategy(), out);
+        STRATEGY.write(partitioning.strategy(), out);
         DescriptorCodec.writeList(partitioning.keys(), out, (key, to) -> to.putString(key));
         DescriptorCodec.writeList(
                 partitioning.partitions(),
@@ -63,7 +71,7 @@ final class PartitionCodec {
         if (!in.getBoolean()) {
             return null;
         }
-        Strategy strategy = readStrategy(in);
+        Strategy strategy = STRATEGY.read(in);
         return new Partitioning(
                 strategy,
                 DescriptorCodec.readList(in, ByteReader::getString),
@@ -81,65 +89,6 @@ final class PartitionCodec {
                                                 ? List.of()
                                                 : DescriptorCodec.readList(
                                                         each, PartitionCodec::readIndex))));
-    }
-
-    static void write(Inheritance inheritance, ByteWriter out) {
-        DescriptorCodec.writeList(inheritance.parents(), out, (oid, to) -> to.putVarLong(oid));
-        Bound bound = inheritance.bound();
-        out.putBoolean(bound != null);
-        if (bound != null) {
-            writeBound(bound, out);
-        }
-        Inheritance.Key key = inheritance.key();
-        out.putBoolean(key != null);
-        if (key != null) {
-            writeStrategy(key.strategy(), out);
-            DescriptorCodec.writeList(key.keys(), out, (sql, to) -> to.putString(sql));
-        }
-        DescriptorCodec.writeList(
-                inheritance.inheritedColumns(), out, (id, to) -> to.putVarInt(id));
-        DescriptorCodec.writeList(
-                inheritance.links(),
-                out,
-                (link, to) -> {
-                    to.putVarLong(link.oid());
-                    to.putVarLong(link.origin());
-                });
-        DescriptorCodec.writeList(inheritance.noInherit(), out, (oid, to) -> to.putVarLong(oid));
-    }
-
-    static Inheritance readInheritance(ByteReader in) {
-        return new Inheritance(
-                DescriptorCodec.readList(in, ByteReader::getVarLong),
-                in.getBoolean() ? readBound(in) : null,
-                in.getBoolean()
-                        ? new Inheritance.Key(
-                                readStrategy(in),
-                                DescriptorCodec.readList(in, ByteReader::getString))
-                        : null,
-                DescriptorCodec.readList(in, ByteReader::getVarInt),
-                DescriptorCodec.readList(
-                        in, each -> new Inheritance.Link(each.getVarLong(), each.getVarLong())),
-                DescriptorCodec.readList(in, ByteReader::getVarLong));
-    }
-
-    private static void writeStrategy(Strategy strategy, ByteWriter out) {
-        out.putByte(
-                switch (strategy) {
-                    case LIST -> 0;
-                    case RANGE -> 1;
-                    case HASH -> 2;
-                });
-    }
-
-    private static Strategy readStrategy(ByteReader in) {
-        int code = in.getByte();
-        return switch (code) {
-            case 0 -> Strategy.LIST;
-            case 1 -> Strategy.RANGE;
-            case 2 -> Strategy.HASH;
-            default -> throw new CorruptBytes("partition strategy " + code);
-        };
     }
 
     private static void writeIndex(PartitionIndex index, ByteWriter out) {

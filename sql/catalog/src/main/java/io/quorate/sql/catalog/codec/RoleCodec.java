@@ -3,6 +3,8 @@ package io.quorate.sql.catalog.codec;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -11,9 +13,7 @@ import io.quorate.sql.catalog.RoleDescriptor.DefaultRights;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
-import io.quorate.sql.catalog.part.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +27,20 @@ public final class RoleCodec {
 
     private static final int RIGHTS_VERSION = 1;
 
+    private static final Codec<Set<Attribute>> ATTRIBUTES = PartCodecs.bits(Attribute.class);
+    private static final Codec<List<Membership>> MEMBERSHIPS = Codecs.list(Membership.class);
+    private static final Codec<List<Grant>> GRANTS =
+            Codecs.list(
+                    Codecs.record(Grant.class)
+                            .with("rights", PartCodecs.bits(Right.class))
+                            .with("grantable", PartCodecs.bits(Right.class)));
+    private static final Codec<List<DefaultRights>> DEFAULTS =
+            Codecs.list(Codecs.record(DefaultRights.class).with("grants", GRANTS));
+    private static final Codec<RightsDescriptor> RIGHTS =
+            Codecs.versioned(
+                    RIGHTS_VERSION,
+                    Codecs.record(RightsDescriptor.class).with("grants", Codecs.nullable(GRANTS)));
+
     private RoleCodec() {}
 
     public static ByteSlice write(RoleDescriptor role) {
@@ -34,32 +48,17 @@ public final class RoleCodec {
         out.putByte(ROLE_VERSION);
         out.putVarLong(role.oid());
         out.putString(role.name());
-        out.putVarInt(bits(role.attributes()));
+        ATTRIBUTES.write(role.attributes(), out);
         out.putInt(role.connectionLimit());
         String until = role.validUntil();
         out.putBoolean(until != null);
         if (until != null) {
             out.putString(until);
         }
-        DescriptorCodec.writeList(
-                role.memberships(),
-                out,
-                (each, to) -> {
-                    to.putVarLong(each.role());
-                    to.putBoolean(each.admin());
-                });
+        MEMBERSHIPS.write(role.memberships(), out);
         ScramVerifier password = role.password();
         out.putString(password == null ? "" : password.text());
-        DescriptorCodec.writeList(
-                role.defaultRights(),
-                out,
-                (each, to) -> {
-                    to.putVarLong(each.oid());
-                    to.putVarLong(each.database());
-                    to.putVarLong(each.namespace());
-                    to.putByte(each.kind().ordinal());
-                    writeGrants(each.grants(), to);
-                });
+        DEFAULTS.write(role.defaultRights(), out);
         out.putVarInt(role.settings().size());
         role.settings()
                 .forEach((database, values) -> {
@@ -79,21 +78,14 @@ public final class RoleCodec {
         RoleDescriptor role =
                 RoleDescriptor.of(in.getVarLong(), in.getString(), Set.of())
                         .withOptions(
-                                set(Attribute.class, in.getVarInt()),
+                                ATTRIBUTES.read(in),
                                 in.getInt(),
                                 in.getBoolean() ? in.getString() : null)
-                        .withMemberships(
-                                DescriptorCodec.readList(
-                                        in,
-                                        each ->
-                                                new Membership(
-                                                        each.getVarLong(), each.getBoolean())));
+                        .withMemberships(MEMBERSHIPS.read(in));
         if (version == 1) {
             return role;
         }
-        role =
-                role.withPassword(readPassword(in))
-                        .withDefaultRights(DescriptorCodec.readList(in, RoleCodec::readDefaults));
+        role = role.withPassword(readPassword(in)).withDefaultRights(DEFAULTS.read(in));
         for (int databases = in.getCount(); databases > 0; databases--) {
             long database = in.getVarLong();
             Map<String, String> values = new LinkedHashMap<>();
@@ -114,58 +106,12 @@ public final class RoleCodec {
         return password;
     }
 
-    private static DefaultRights readDefaults(ByteReader in) {
-        return new DefaultRights(
-                in.getVarLong(),
-                in.getVarLong(),
-                in.getVarLong(),
-                Kind.values()[in.getByte()],
-                readGrants(in));
-    }
-
     public static ByteSlice write(RightsDescriptor rights) {
-        ByteWriter out = new ByteWriter(32);
-        out.putByte(RIGHTS_VERSION);
-        out.putVarLong(rights.object());
-        out.putVarLong(rights.owner());
-        List<Grant> grants = rights.grants();
-        out.putBoolean(grants != null);
-        if (grants != null) {
-            writeGrants(grants, out);
-        }
-        return out.toSlice();
+        return Codecs.encode(RIGHTS, rights);
     }
 
     public static RightsDescriptor readRights(ByteSlice bytes) {
-        ByteReader in = new ByteReader(bytes);
-        readVersion(in, RIGHTS_VERSION);
-        return new RightsDescriptor(
-                in.getVarLong(), in.getVarLong(), in.getBoolean() ? readGrants(in) : null);
-    }
-
-    private static void writeGrants(List<Grant> grants, ByteWriter out) {
-        DescriptorCodec.writeList(
-                grants,
-                out,
-                (each, to) -> {
-                    to.putVarLong(each.grantee());
-                    to.putVarLong(each.grantor());
-                    to.putVarInt(each.column());
-                    to.putVarInt(bits(each.rights()));
-                    to.putVarInt(bits(each.grantable()));
-                });
-    }
-
-    private static List<Grant> readGrants(ByteReader in) {
-        return DescriptorCodec.readList(
-                in,
-                each ->
-                        new Grant(
-                                each.getVarLong(),
-                                each.getVarLong(),
-                                each.getVarInt(),
-                                set(Right.class, each.getVarInt()),
-                                set(Right.class, each.getVarInt())));
+        return Codecs.decode(RIGHTS, bytes);
     }
 
     private static int readVersion(ByteReader in, int newest) {
@@ -178,23 +124,5 @@ public final class RoleCodec {
                             + newest);
         }
         return version;
-    }
-
-    private static int bits(Set<? extends Enum<?>> set) {
-        int bits = 0;
-        for (Enum<?> each : set) {
-            bits |= 1 << each.ordinal();
-        }
-        return bits;
-    }
-
-    private static <E extends Enum<E>> Set<E> set(Class<E> type, int bits) {
-        EnumSet<E> set = EnumSet.noneOf(type);
-        for (E each : type.getEnumConstants()) {
-            if ((bits & 1 << each.ordinal()) != 0) {
-                set.add(each);
-            }
-        }
-        return set;
     }
 }

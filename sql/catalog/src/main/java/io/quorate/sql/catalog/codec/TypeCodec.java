@@ -3,6 +3,8 @@ package io.quorate.sql.catalog.codec;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
@@ -21,6 +23,9 @@ public final class TypeCodec {
     private static final int COMPOSITE = 3;
     private static final int NESTED_DOMAIN = 4;
     private static final int COMPOSITE_OF_DOMAINS = 5;
+
+    private static final Codec<List<Label>> LABELS = Codecs.list(Label.class);
+    private static final Codec<List<FieldDomain>> FIELD_DOMAINS = Codecs.list(FieldDomain.class);
 
     private TypeCodec() {}
 
@@ -41,14 +46,13 @@ public final class TypeCodec {
         out.putString(type.name());
         switch (type) {
             case TypeDescriptor.ExtensionType provided -> throw provided.unchangeable();
-            case EnumType made ->
-                    DescriptorCodec.writeList(made.labels(), out, TypeCodec::writeLabel);
+            case EnumType made -> LABELS.write(made.labels(), out);
             case CompositeType made -> {
                 DescriptorCodec.writeList(made.fields(), out, DescriptorCodec::writeField);
                 out.putVarInt(made.nextNumber());
                 out.putVarLong(made.relationOid());
                 if (!made.domains().isEmpty()) {
-                    DescriptorCodec.writeList(made.domains(), out, TypeCodec::writeFieldDomain);
+                    FIELD_DOMAINS.write(made.domains(), out);
                 }
             }
             case DomainType made -> {
@@ -75,13 +79,7 @@ public final class TypeCodec {
         String schema = in.getString();
         String name = in.getString();
         return switch (kind) {
-            case ENUM ->
-                    new EnumType(
-                            oid,
-                            arrayOid,
-                            schema,
-                            name,
-                            DescriptorCodec.readList(in, TypeCodec::readLabel));
+            case ENUM -> new EnumType(oid, arrayOid, schema, name, LABELS.read(in));
             case COMPOSITE, COMPOSITE_OF_DOMAINS ->
                     new CompositeType(
                             oid,
@@ -91,9 +89,7 @@ public final class TypeCodec {
                             DescriptorCodec.readList(in, DescriptorCodec::readField),
                             in.getVarInt(),
                             in.getVarLong(),
-                            kind == COMPOSITE
-                                    ? List.of()
-                                    : DescriptorCodec.readList(in, TypeCodec::readFieldDomain));
+                            kind == COMPOSITE ? List.of() : FIELD_DOMAINS.read(in));
             case DOMAIN, NESTED_DOMAIN -> {
                 SqlType type = DescriptorCodec.readType(in);
                 CollationCodec.Flagged notNull = CollationCodec.readFlagged(in);
@@ -117,24 +113,5 @@ public final class TypeCodec {
             }
             default -> throw new CorruptBytes("a type of kind " + kind);
         };
-    }
-
-    private static void writeFieldDomain(FieldDomain field, ByteWriter out) {
-        out.putVarInt(field.number());
-        out.putVarLong(field.domain());
-    }
-
-    private static FieldDomain readFieldDomain(ByteReader in) {
-        return new FieldDomain(in.getVarInt(), in.getVarLong());
-    }
-
-    private static void writeLabel(Label label, ByteWriter out) {
-        out.putVarLong(label.oid());
-        out.putLong(label.order());
-        out.putString(label.text());
-    }
-
-    private static Label readLabel(ByteReader in) {
-        return new Label(in.getVarLong(), in.getLong(), in.getString());
     }
 }
