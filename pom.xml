@@ -45,6 +45,7 @@
     <module>tests/sim</module>
     <module>tests/cluster</module>
     <module>tests/clients</module>
+    <module>tests/consumer</module>
     <module>tests/tidy</module>
   </modules>
 
@@ -130,6 +131,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-labs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded-shaded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-core</artifactId><version>${calcite.version}</version>
@@ -152,7 +154,7 @@
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${error-prone.version}</version></dependency>
-      <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.49.5</version></dependency>
+      <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.55.1</version></dependency>
       <dependency><groupId>org.jooq</groupId><artifactId>joou-java-6</artifactId><version>0.9.5</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
@@ -211,6 +213,8 @@
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
+        <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
@@ -305,8 +309,14 @@
       <id>bench</id>
       <modules><module>bench/tpch</module></modules>
     </profile>
+    <!-- Shading is slow, so the default build leaves it out. -->
+    <profile>
+      <id>shaded</id>
+      <modules><module>embedded-shaded</module><module>tests/shaded</module></modules>
+    </profile>
     <profile>
       <id>full</id>
+      <modules><module>embedded-shaded</module><module>tests/shaded</module></modules>
       <properties><quorate.full>true</quorate.full><test.jit>-XX:TieredStopAtLevel=4</test.jit></properties>
     </profile>
   </profiles>

@@ -156,6 +156,7 @@
                 <root>${project.basedir}/../../tests/cluster/src/test/java</root>
                 <root>${project.basedir}/../../tests/clients/src/test/java</root>
                 <root>${project.basedir}/../../tests/tidy/src/test/java</root>
+                <root>${project.basedir}/../../tests/shaded/src/test/java</root>
               </compileSourceRoots>
               <compilerArgs combine.children="append"><arg>${error-prone.plugin} ${error-prone.unused} -Xep:NullAway:OFF</arg></compilerArgs>
             </configuration>

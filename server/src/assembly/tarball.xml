@@ -19,7 +19,15 @@
         <include>NOTICE</include>
         <include>*.md</include>
         <include>docs/**</include>
+        <include>examples/**</include>
       </includes>
+      <excludes><exclude>**/target/**</exclude></excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/rocksdb</directory>
+      <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -28,6 +36,7 @@
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <scope>runtime</scope>
+      <excludes><exclude>org.rocksdb:rocksdbjni</exclude></excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </dependencySet>

@@ -15,6 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,6 +131,20 @@ public final class EngineDirectory {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } catch (IOException | UnsatisfiedLinkError e) {
             log.debug("RocksDB is unpacked elsewhere directory={} why={}", directory, e.toString());
+        } catch (RuntimeException e) {
+            String library = Environment.getJniLibraryFileName("rocksdb");
+            if (RocksDB.class.getResource("/" + library) != null) {
+                throw e;
+            }
+            String message =
+                    "this installation was built for another platform: it lacks %s, RocksDB's library for %s on %s"
+                            .formatted(
+                                    library,
+                                    System.getProperty("os.name"),
+                                    System.getProperty("os.arch"));
+            throw new QuorateException(ErrorCode.IO_ERROR, message, e)
+                    .withHint(
+                            "Build the tarball on this platform, or with -Dplatform (see docs/install.md).");
         }
         RocksDB.loadLibrary();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, LIBRARY_FILES)) {

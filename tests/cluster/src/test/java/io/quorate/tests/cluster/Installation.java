@@ -14,6 +14,7 @@ final class Installation {
     static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
 
     private static final String VERSION = System.getProperty("quorate.version");
+    static final Path TARBALL = CHECKOUT.resolve("server/target/quorate-" + VERSION + ".tar.gz");
     private static final Path JDK = Path.of(System.getProperty("java.home"));
     private static final String JAVA_OPTIONS =
             "-XX:TieredStopAtLevel=1 --limit-modules=java.se,jdk.unsupported,jdk.management,jdk.net";
@@ -26,8 +27,8 @@ final class Installation {
 
     Installation(Path directory) throws IOException {
         Path prefix = Files.createDirectory(directory.resolve("my programs"));
-        Path tarball = CHECKOUT.resolve("server/target/quorate-" + VERSION + ".tar.gz");
-        Subprocess.run("tar", "-xpzf", tarball.toString(), "-C", prefix.toString());
+
+        Subprocess.run("tar", "-xpzf", TARBALL.toString(), "-C", prefix.toString());
         home = prefix.resolve("quorate-" + VERSION);
         Subprocess.run("chmod", "-R", "a-w", home.toString());
 

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.quorate.tools.bank.cluster.FreePorts;
 import io.quorate.tools.bank.cluster.JdbcUrls;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -15,7 +18,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.util.Environment;
 
 /// The tarball works under the conditions of an [Installation].
 final class TarballIT {
@@ -35,6 +40,37 @@ final class TarballIT {
     void shipsItsLicenceAndManual() {
         for (String file : List.of("LICENSE", "NOTICE", "README.md", "docs/install.md")) {
             assertThat(installation.home.resolve(file)).isNotEmptyFile();
+        }
+    }
+
+    @Test
+    void shipsTheExamplesThatTheManualLinks() {
+        for (String file :
+                List.of("junit/pom.xml", "prometheus/alerts.yml", "spring-boot/README.md")) {
+            assertThat(installation.home.resolve("examples").resolve(file)).isNotEmptyFile();
+        }
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "platform", matches = "all")
+    void takesAtMost100Megabytes() throws IOException {
+        assertThat(Files.size(Installation.TARBALL)).isLessThanOrEqualTo(100_000_000);
+    }
+
+    @Test
+    void aTarballForAnotherPlatformSaysSo(@TempDir Path directory) throws IOException {
+        Installation other = new Installation(directory);
+        try {
+            removeNativeLibrary(other.home.resolve("lib"));
+            String port = "--pg-port=" + FreePorts.take(1).getFirst();
+            assertThat(Subprocess.run(1, other.quorate(Map.of(), "start", "--nodes=1", port)))
+                    .contains(
+                            "built for another platform",
+                            System.getProperty("os.arch"),
+                            "-Dplatform")
+                    .doesNotContain("Exception");
+        } finally {
+            other.uninstall();
         }
     }
 
@@ -92,6 +128,14 @@ final class TarballIT {
         for (String name : List.of("QUORATE_HEAP", "QUORATE_GC")) {
             assertThat(Subprocess.run(1, installation.quorate(Map.of(name, "150%"), "--version")))
                     .startsWith("quorate: " + name + " is '150%'");
+        }
+    }
+
+    private static void removeNativeLibrary(Path lib) throws IOException {
+        Subprocess.run("chmod", "-R", "u+w", lib.toString());
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, "rocksdbjni-*.jar");
+                FileSystem jar = FileSystems.newFileSystem(jars.iterator().next())) {
+            Files.delete(jar.getPath(Environment.getJniLibraryFileName("rocksdb")));
         }
     }
 

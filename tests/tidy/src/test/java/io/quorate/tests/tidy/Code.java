@@ -76,6 +76,7 @@ final class Code {
         List<Path> folders =
                 moduleFolders(root).stream()
                         .filter(module -> !module.startsWith("tests/"))
+                        .filter(module -> !module.equals("embedded-shaded"))
                         .map(module -> root.resolve(module).resolve("target/classes"))
                         .toList();
         for (Path folder : folders) {
