@@ -55,6 +55,7 @@ public enum ClusterFeature {
     LEAF_TABLE_LOCKS(4, "a list of a forwarded statement's table locks"),
     BOUND_BODIES(4, "a routine with a bound body"),
     AUTOMATIC_PARTITION_UPGRADE(4, "the automatic conversion of partitions"),
+    EXTENSION_OWNERS(4, "the owner of an extension"),
     ;
 
     private final int since;

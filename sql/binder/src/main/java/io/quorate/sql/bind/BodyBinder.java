@@ -11,6 +11,7 @@ import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Standard;
 import io.quorate.sql.catalog.RoutineDescriptor.Use;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.nested.Variables;
@@ -24,7 +25,6 @@ import io.quorate.sql.routine.TypedRoutine;
 import io.quorate.sql.stored.BoundSqlWriter;
 import io.quorate.sql.stored.DefinitionVersions;
 import io.quorate.sql.stored.Deparser;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Normalizer;
 import io.quorate.sql.stored.Normalizer.RereadTimes;
 import io.quorate.sql.stored.Resolution;
@@ -123,7 +123,7 @@ public final class BodyBinder {
 
     private Standard bound(boolean isReturn, List<Statement> statements, RereadTimes times) {
         List<StoredQuery> stored = new ArrayList<>();
-        Set<Dependencies.Target> targets = new LinkedHashSet<>();
+        Set<Use> targets = new LinkedHashSet<>();
         for (Statement written : statements) {
             Node normal = Normalizer.normalize(written, resolve(written, null).resolution(), times);
             // Parsed again, so that no node occurs twice.
@@ -131,7 +131,7 @@ public final class BodyBinder {
             Resolution resolution = resolve(tree, null).resolution();
             DefinitionVersions.check(tree, resolution, clusterVersion);
             stored.add(BoundSqlWriter.statement(tree, resolution, routine.oid()));
-            targets.addAll(Dependencies.of(stored.getLast(), context.schema()));
+            targets.addAll(Uses.of(stored.getLast(), context.schema()));
             targets.addAll(resolution.keys());
         }
         return new Standard(isReturn, true, stored, uses(targets));
@@ -139,7 +139,7 @@ public final class BodyBinder {
 
     private Standard text(boolean isReturn, List<Statement> statements) {
         List<StoredQuery> stored = new ArrayList<>();
-        Set<Dependencies.Target> targets = new LinkedHashSet<>();
+        Set<Use> targets = new LinkedHashSet<>();
         for (Statement tree : statements) {
             Resolved resolved = resolve(tree, null);
             Resolution resolution = resolved.resolution();
@@ -147,24 +147,23 @@ public final class BodyBinder {
             TextBodies.Stored text =
                     TextBodies.write(tree, resolution, context.schema(), context.searchPath());
             stored.add(new StoredQuery(text.text(), List.of(), List.of()));
-            targets.addAll(Dependencies.of(stored.getLast(), context.schema()));
+            targets.addAll(Uses.of(stored.getLast(), context.schema()));
             for (long relation : text.relations()) {
-                targets.add(new Dependencies.Target(relation, 0));
+                targets.add(new Use(relation, 0));
                 resolved.bound()
                         .privileges()
                         .columnsOf(relation)
-                        .forEach(column -> targets.add(new Dependencies.Target(relation, column)));
+                        .forEach(column -> targets.add(new Use(relation, column)));
             }
         }
         return new Standard(isReturn, false, stored, uses(targets));
     }
 
-    private List<Use> uses(Set<Dependencies.Target> targets) {
+    private List<Use> uses(Set<Use> targets) {
         return targets.stream()
                 .filter(target ->
-                        target.oid() >= FIRST_ASSIGNED || ExtensionTypes.has(target.oid()))
-                .filter(target -> target.oid() != routine.oid())
-                .map(target -> new Use(target.oid(), target.column()))
+                        target.object() >= FIRST_ASSIGNED || ExtensionTypes.has(target.object()))
+                .filter(target -> target.object() != routine.oid())
                 .toList();
     }
 

@@ -3,8 +3,10 @@ package io.quorate.sql.stored;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.UnboundText;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
@@ -41,7 +43,7 @@ public final class BoundIds {
     /// Whether values of the type are, or contain, ids of objects in a database.
     private static boolean holdsIds(SqlType type) {
         SqlType element = type.element();
-        return Dependencies.OBJECT_TYPES.contains(type.oid())
+        return References.namesObject(type)
                 || (element != null && holdsIds(element))
                 || type.fields().stream().anyMatch(field -> holdsIds(field.type()));
     }
@@ -65,8 +67,8 @@ public final class BoundIds {
             return new DataStatement.ConflictTarget.Constraint(
                     BoundSql.constraintName(id(BoundSql.constraintOid(node))), 0);
         }
-        if (CollationNames.oidOf(node) >= 0) {
-            return CollationNames.bound(ids.applyAsLong(CollationNames.oidOf(node)));
+        if (BoundSql.collationOid(node) >= 0) {
+            return BoundSql.collationName(ids.applyAsLong(BoundSql.collationOid(node)));
         }
         if (node instanceof TypeName type && BoundSql.id(type.name()) >= 0) {
             return new TypeName(
@@ -89,7 +91,7 @@ public final class BoundIds {
     }
 
     private BoundSql.Value replace(BoundSql.Value value) {
-        Expr.Constant constant = value.decode(schema);
+        Expr.Constant constant = BoundForms.constant(value, schema);
         boolean isRoutine =
                 constant.type().sameTypeAs(SqlType.REGPROC)
                         || constant.type().sameTypeAs(SqlType.REGPROCEDURE);

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.StoredQuery.Source;
 import io.quorate.sql.catalog.part.StoredQuery.SourceColumn;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
@@ -89,7 +90,7 @@ public final class BoundSqlWriter {
         }
         Long collation = resolution.collations.get(node);
         if (collation != null) {
-            return CollationNames.bound(collation);
+            return BoundSql.collationName(collation);
         }
         Long oid = resolution.userTypes.get(node);
         BoundSql.FieldId id = resolution.fields.get(node);
@@ -153,7 +154,7 @@ public final class BoundSqlWriter {
         AvailableExtension extension =
                 callee == null ? null : AvailableExtension.owning(callee.oid());
         if (extension != null) {
-            return BoundSql.operator(extension, name.symbol());
+            return BoundSql.operator(extension.sqlName(), name.symbol());
         }
         return name.schema().equals(List.of(Schema.PG_CATALOG))
                 ? name

@@ -5,7 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.collation.Collations;
-import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.type.SqlType;
@@ -13,13 +13,10 @@ import io.quorate.sql.type.collation.Collation;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The names of collations: as clients write them, as bound SQL has them, and as users see them.
 public final class CollationNames {
-    /// Bound SQL names a user's collation by these and its oid.
-    private static final List<String> BOUND = List.of(BoundSql.SCHEMA, "collations");
 
     /// The locales of an operating system, such as `en_US.utf8`.
     private static final Pattern SYSTEM_LOCALE =
@@ -52,7 +49,7 @@ public final class CollationNames {
 
     public static @Nullable CollationDescriptor find(
             QualifiedName name, Schema schema, List<String> searchPath) {
-        long oid = oidOf(name);
+        long oid = BoundSql.collationOid(name);
         return oid >= 0
                 ? schema.collation(oid)
                 : Collations.find(namespaceOf(name), name.last(), schema, searchPath);
@@ -64,7 +61,9 @@ public final class CollationNames {
 
     private static QuorateException missing(QualifiedName name, Schema schema) {
         String namespace = namespaceOf(name);
-        if (namespace != null && oidOf(name) < 0 && !schema.hasNamespace(namespace)) {
+        if (namespace != null
+                && BoundSql.collationOid(name) < 0
+                && !schema.hasNamespace(namespace)) {
             return new QuorateException(
                     ErrorCode.INVALID_SCHEMA_NAME, "schema \"" + namespace + "\" does not exist");
         }
@@ -104,19 +103,5 @@ public final class CollationNames {
     public static String quoted(Collation collation, Schema schema, List<String> searchPath) {
         return Identifiers.quote(
                 shown(Collations.describe(collation, schema), schema, searchPath).parts());
-    }
-
-    static QualifiedName bound(long oid) {
-        return new QualifiedName(
-                Stream.concat(BOUND.stream(), Stream.of(Long.toString(oid))).toList(), 0);
-    }
-
-    /// The inverse of [#bound]; -1 for any other node.
-    static long oidOf(Node node) {
-        return node instanceof QualifiedName name
-                        && name.qualifier().equals(BOUND)
-                        && name.last().matches("\\d{1,9}")
-                ? Long.parseLong(name.last())
-                : -1;
     }
 }

@@ -2,9 +2,11 @@ package io.quorate.sql.stored;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.StoredQuery.Source;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -201,7 +203,7 @@ final class ColumnAliases {
         for (TableExpression.TableFunction function : table.functions().reversed()) {
             if (BoundSql.read(function.call()) instanceof BoundSql.Expansion expansion) {
                 Source source = sources.get(expansion.source());
-                SqlType type = BoundSql.type((int) source.oid(), schema);
+                SqlType type = RoutineTypes.of(source.oid(), schema);
                 List<Integer> positions =
                         Arrays.stream(Sources.positions(source, type)).boxed().toList();
                 int first = resolution.firstColumns.getOrDefault(expansion.call(), 0);

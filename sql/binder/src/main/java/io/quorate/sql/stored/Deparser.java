@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
@@ -205,8 +206,8 @@ public final class Deparser {
                                         ? castTo((Expression) shown, resolution.typeOf(cast))
                                         : shown;
                             });
-            case QualifiedName name when CollationNames.oidOf(name) >= 0 -> {
-                CollationDescriptor collation = schema.collation(CollationNames.oidOf(name));
+            case QualifiedName name when BoundSql.collationOid(name) >= 0 -> {
+                CollationDescriptor collation = schema.collation(BoundSql.collationOid(name));
                 yield collation == null
                         ? name
                         : CollationNames.shown(collation, schema, searchPath);
@@ -228,7 +229,9 @@ public final class Deparser {
                     constant(negative);
             case Expression.Accessor.Field field -> {
                 BoundSql.FieldId id = BoundSql.FieldId.parse(field.name());
-                yield id == null ? field : new Expression.Accessor.Field(id.currentName(schema), 0);
+                yield id == null
+                        ? field
+                        : new Expression.Accessor.Field(BoundForms.fieldName(id, schema), 0);
             }
             case Expression.BinaryOperator binary ->
                     new Expression.BinaryOperator(
@@ -236,7 +239,7 @@ public final class Deparser {
                             operand(binary.left(), binary, 0),
                             operand(binary.right(), binary, 1),
                             0);
-            case OperatorName name when BoundSql.extensionOf(name, schema) != null ->
+            case OperatorName name when BoundForms.extensionOf(name, schema) != null ->
                     operatorName(name);
             case Condition.Like like
                     when like.escape() == null && like.kind() != Condition.Like.Kind.SIMILAR_TO ->
@@ -266,7 +269,7 @@ public final class Deparser {
 
     private Expr.@Nullable Constant constantOf(Node node) {
         return BoundSql.read(node) instanceof BoundSql.Value value
-                ? value.decode(schema)
+                ? BoundForms.constant(value, schema)
                 : resolution.literals.get(node);
     }
 
@@ -317,8 +320,8 @@ public final class Deparser {
 
     private Node call(FunctionCall call) {
         return switch (BoundSql.read(call)) {
-            case BoundSql.Value value -> constant(value.decode(schema));
-            case BoundSql.CompositeRow row -> visit(row.row(schema));
+            case BoundSql.Value value -> constant(BoundForms.constant(value, schema));
+            case BoundSql.CompositeRow row -> visit(BoundForms.row(row, schema));
             case BoundSql.OwnRow _ ->
                     new Expression.Star(List.of(ownTable == null ? "" : ownTable.name()), 0);
             case BoundSql.Expansion expansion -> visit(expansion.call());
@@ -352,7 +355,7 @@ public final class Deparser {
 
     /// The operators of an extension are in its schema.
     private OperatorName operatorName(OperatorName name) {
-        DatabaseDescriptor.Extension extension = BoundSql.extensionOf(name, schema);
+        DatabaseDescriptor.Extension extension = BoundForms.extensionOf(name, schema);
         String namespace =
                 extension == null
                         ? Schema.PG_CATALOG

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.BinaryOperator;

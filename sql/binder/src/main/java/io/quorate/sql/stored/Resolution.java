@@ -4,8 +4,10 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
@@ -49,7 +51,7 @@ public final class Resolution {
     final Map<Node, String> writtenColumns = new IdentityHashMap<>();
     final Map<Node, IndexDescriptor> constraints = new IdentityHashMap<>();
     private final Map<Expr, Expression> written = new IdentityHashMap<>();
-    private final Set<Dependencies.Target> keys = new LinkedHashSet<>();
+    private final Set<Use> keys = new LinkedHashSet<>();
 
     /// An input parameter of a routine, counted from 1, or a field of it.
     record Parameter(int number, BoundSql.@Nullable FieldId field) {}
@@ -81,14 +83,14 @@ public final class Resolution {
 
     /// The statement binds only while the table has the constraint of this index.
     public void reliesOn(TableDescriptor table, IndexDescriptor key) {
-        keys.add(new Dependencies.Target(key.oid(), 0));
+        keys.add(new Use(key.oid(), 0));
         table.visibleColumns().stream()
                 .filter(column -> key.isAbout(column.id()))
-                .forEach(column -> keys.add(new Dependencies.Target(table.oid(), column.id())));
+                .forEach(column -> keys.add(new Use(table.oid(), column.id())));
     }
 
     /// The indexes of [#reliesOn], and their columns.
-    public Set<Dependencies.Target> keys() {
+    public Set<Use> keys() {
         return Collections.unmodifiableSet(keys);
     }
 

@@ -2,9 +2,11 @@ package io.quorate.sql.stored;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
@@ -96,14 +98,12 @@ public final class TextBodies {
 
     private Node visit(Node node) {
         Expr.Constant literal = resolution.literals.get(node);
-        if (literal != null
-                && literal.value() != null
-                && Dependencies.OBJECT_TYPES.contains(literal.type().oid())) {
+        if (literal != null && literal.value() != null && References.namesObject(literal.type())) {
             return BoundSql.write(BoundSql.Value.of(literal.type(), literal.value()));
         }
         Long collation = resolution.collations.get(node);
         if (collation != null) {
-            return CollationNames.bound(collation);
+            return BoundSql.collationName(collation);
         }
         Long oid = resolution.userTypes.get(node);
         String name = resolution.outputNames.get(node);

@@ -5,7 +5,7 @@
 /// not depend on the planner's classes.
 ///
 /// The binder records what each node of a syntax tree means in a [Resolution]. From that, [Normalizer] and
-/// [BoundSqlWriter] produce the stored form, and [Deparser] produces SQL for users. [Dependencies] reads the
+/// [BoundSqlWriter] produce the stored form, and [Deparser] produces SQL for users. [io.quorate.sql.catalog.References] reads the
 /// ids without binding.
 @NullMarked
 package io.quorate.sql.stored;

@@ -96,7 +96,7 @@ record NamedObjects(Schema schema, List<String> searchPath, Principal principal)
                             .map(Securable::of)
                             .toList();
             case TEXT_SEARCH_CONFIGURATION -> searchConfigurations(name);
-            // An extension has no owner of its own; that of its database stands in.
+            // An extension is dropped and commented by the owner of its database.
             case EXTENSION ->
                     List.of(
                             new Securable(

@@ -83,9 +83,9 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         };
     }
 
-    /// [#all], and the embedded objects that have an owner.
+    /// [#all], and the embedded objects.
     public static List<Securable> owned(Schema schema) {
-        return all(schema, kind -> kind != CatalogKind.EXTENSION);
+        return all(schema, _ -> true);
     }
 
     /// All databases, and the objects of this one that can have stored rights.

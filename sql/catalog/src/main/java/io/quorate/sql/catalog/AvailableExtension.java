@@ -133,6 +133,8 @@ public enum AvailableExtension {
     private static final int UNACCENT_OIDS = 14_150;
     private static final int OIDS_END = 14_200;
 
+    public static final int UNACCENT_TEMPLATE_OID = 14_153;
+
     /// The built-in functions that `citext` overloads.
     private static final Set<String> CITEXT_OVERLOADS =
             Set.of(

@@ -2,6 +2,8 @@ package io.quorate.sql.catalog;
 
 import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.reference.Reference;
+import java.util.List;
 
 /// An object with an oid, a name and an owner. Columns, indexes, constraints, triggers and policies are parts of one.
 ///
@@ -43,6 +45,11 @@ public sealed interface CatalogObject
     /// The oid of the role that owns the object.
     default long ownerIn(Schema catalog) {
         return catalog.ownerOf(oid());
+    }
+
+    /// The dependencies of the object and its parts on other objects. Owners and grantees are not among them.
+    default List<Reference> references() {
+        return References.of(this);
     }
 
     /// An object that has a catalog row of its own and names its schema. It is not sealed, so that every switch over objects

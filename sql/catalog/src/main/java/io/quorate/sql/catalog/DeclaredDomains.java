@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.Types;
 import io.quorate.sql.type.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,9 @@ public final class DeclaredDomains {
 
     /// Null unless the oid is that of an array of a domain.
     public static @Nullable DomainType ofElements(long oid, Schema schema) {
-        return Mentions.isIndexed(oid) && schema.typeOfElements(oid) instanceof DomainType domain
+        return oid != 0
+                        && Types.byOid((int) oid) == null
+                        && schema.typeOfElements(oid) instanceof DomainType domain
                 ? domain
                 : null;
     }

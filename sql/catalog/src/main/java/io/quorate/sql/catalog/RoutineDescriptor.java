@@ -4,7 +4,6 @@ import io.quorate.sql.catalog.copy.IdMap;
 import io.quorate.sql.catalog.copy.RecordCopy;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.function.Volatility;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -200,21 +199,6 @@ public record RoutineDescriptor(
             case Standard _ -> SQL;
             case Aggregation _ -> "internal";
         };
-    }
-
-    /// The types of its signature and, of an aggregate, its functions and the type of its state.
-    public List<Long> referencedOids() {
-        List<Long> oids = new ArrayList<>(List.of(typeOid));
-        parameters.forEach(each -> oids.add(each.typeOid()));
-        if (body instanceof Aggregation steps) {
-            oids.addAll(
-                    List.of(
-                            steps.transitionFunction(),
-                            steps.typeOid(),
-                            steps.finalFunction(),
-                            steps.combineFunction()));
-        }
-        return oids;
     }
 
     @Override

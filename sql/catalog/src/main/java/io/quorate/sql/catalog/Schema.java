@@ -13,11 +13,12 @@ import io.quorate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -608,7 +609,7 @@ public final class Schema {
     /// The foreign keys that refer to a table, in order of the tables that have them.
     public List<Reference> referencesTo(TableDescriptor table) {
         List<Reference> references = new ArrayList<>();
-        for (Object user : having(Entry.key(Kind.MENTION, table.oid()))) {
+        for (Object user : having(Entry.key(Kind.REFERENCE, table.oid()))) {
             if (user instanceof TableDescriptor other) {
                 for (ForeignKeyDescriptor key : other.foreignKeys()) {
                     if (key.referencedTable() == table.oid()) {
@@ -631,7 +632,7 @@ public final class Schema {
     /// The sequences that the columns of a table own, in order of oid.
     public List<SequenceDescriptor> sequencesOf(long table) {
         List<SequenceDescriptor> owned = new ArrayList<>();
-        for (Object user : having(Entry.key(Kind.MENTION, table))) {
+        for (Object user : having(Entry.key(Kind.REFERENCE, table))) {
             if (user instanceof SequenceDescriptor sequence) {
                 owned.add(sequence);
             }
@@ -639,33 +640,47 @@ public final class Schema {
         return owned;
     }
 
-    /// The descriptors of a class that may depend on an object, on its array type or on one of its partitions, in order of
-    /// oid. No other descriptor does.
-    public <V> List<V> mentioning(long oid, Class<V> type) {
-        SchemaObjects all = objects();
-        Set<Long> users = new TreeSet<>();
-        if (Mentions.isIndexed(oid)
-                && database().extensions().stream().noneMatch(each -> each.oid() == oid)) {
-            List<Long> mentioned = new ArrayList<>(List.of(Mentions.ANY, oid));
-            TypeDescriptor made = typeOrRowType(oid);
-            if (made != null) {
-                mentioned.add(made.arrayOid());
-            }
-            all.index()
-                    .partitions()
-                    .getOrDefault(oid, List.of())
-                    .forEach(part -> mentioned.add(part.oid()));
-            mentioned.forEach(
-                    each -> users.addAll(all.index().owners(Entry.key(Kind.MENTION, each))));
-        } else {
-            Stream.of(all.tables(), all.views(), all.types(), all.routines())
-                    .forEach(each -> users.addAll(each.keySet()));
+    /// The object of the database that has the oid, or a part with it.
+    public @Nullable CatalogObject holderOf(long oid) {
+        CatalogObject object = object(oid);
+        if (object != null) {
+            return object instanceof RoleDescriptor ? null : object;
         }
-        return users.stream()
-                .map(all::descriptor)
-                .filter(type::isInstance)
-                .map(type::cast)
-                .toList();
+        return oid > TableDescriptor.ARRAY_OID_OFFSET
+                ? holderOf(oid - TableDescriptor.ARRAY_OID_OFFSET)
+                : having(Entry.key(Kind.PART, oid), CatalogObject.class);
+    }
+
+    /// The objects that may refer to an object or to one of its parts, in order of oid. No other object does.
+    public Collection<CatalogObject> referrersOf(CatalogObject object) {
+        Set<Entry> keys =
+                new HashSet<>(
+                        Set.of(
+                                SchemaIndex.UNPARSED,
+                                Entry.key(Kind.REFERENCE, object.oid()),
+                                Entry.key(Kind.PARENT, object.oid())));
+        object.references()
+                .forEach(each -> keys.add(Entry.key(Kind.REFERENCE, each.from().objectOid())));
+        Map<Long, CatalogObject> found = new TreeMap<>();
+        if (object instanceof NamespaceDescriptor
+                || object instanceof DatabaseDescriptor.Extension) {
+            keys.add(
+                    object instanceof NamespaceDescriptor
+                            ? Entry.key(Kind.REFERENCE, object.name(), "")
+                            : Entry.key(Kind.REFERENCE, "", object.name()));
+            // These are not in the index, and refer to nothing else.
+            embedded().forEach(each -> found.put(each.oid(), each));
+        }
+        keys.stream()
+                .flatMap(key -> having(key).stream())
+                .map(CatalogObject.class::cast)
+                .forEach(each -> found.put(each.oid(), each));
+        return found.values();
+    }
+
+    /// As [#referrersOf(CatalogObject)], for the descriptors of one class.
+    public <V> List<V> referrersOf(CatalogObject object, Class<V> type) {
+        return referrersOf(object).stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     public Collection<SystemView> systemViews() {

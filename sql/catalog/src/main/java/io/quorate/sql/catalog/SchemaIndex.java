@@ -1,14 +1,20 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.reference.Reference;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds descriptors by what is not their oid: by name, by the oid of a part, and by the objects that they mention.
+/// Finds descriptors by what is not their oid: by name, by the oid of a part, and by the objects that they refer to.
 /// Immutable; [SchemaObjects] updates it with each descriptor.
 ///
 /// Several descriptors may have entries under one key, even under a name, as they do halfway through an exchange of
@@ -16,12 +22,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param roles apart from the rest, so that adding the cluster's roles to a database costs nothing
 /// @param partitions by the oid of each partitioned table
+/// @param parsed by owner, the keys that each text of bound SQL gave. A changed descriptor keeps most of its texts
 public record SchemaIndex(
         PersistentTreeMap<Entry, Boolean> entries,
         PersistentTreeMap<Entry, Boolean> roles,
-        PersistentTreeMap<Long, List<TablePart>> partitions) {
+        PersistentTreeMap<Long, List<TablePart>> partitions,
+        PersistentTreeMap<Long, Map<String, List<Entry>>> parsed) {
+    /// The key of the descriptors whose SQL was too deep for the indexing thread's stack. They may refer to anything.
+    static final Entry UNPARSED = Entry.key(Kind.REFERENCE, -1);
+
     static final SchemaIndex EMPTY =
             new SchemaIndex(
+                    PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
                     PersistentTreeMap.empty());
@@ -39,8 +51,8 @@ public record SchemaIndex(
         PART,
         /// The oid of a table's parent.
         PARENT,
-        /// An oid that [Mentions] finds.
-        MENTION
+        /// The target of a [Reference]: an oid, or the name of a schema or extension.
+        REFERENCE
     }
 
     /// A name or an oid, and the descriptor that has it.
@@ -94,10 +106,13 @@ public record SchemaIndex(
     SchemaIndex replace(long oid, @Nullable Object before, @Nullable Object after) {
         List<TablePart> parts =
                 after instanceof TableDescriptor table ? TablePart.of(table) : List.of();
-        Set<Entry> gone = new Entries(oid).of(before, partitions.getOrDefault(oid, List.of()));
+        Map<String, List<Entry>> known = parsed.getOrDefault(oid, Map.of());
+        Entries next = new Entries(oid, known);
+        Set<Entry> gone =
+                new Entries(oid, known).of(before, partitions.getOrDefault(oid, List.of()));
         boolean isRole = before instanceof RoleDescriptor || after instanceof RoleDescriptor;
         PersistentTreeMap<Entry, Boolean> changed = isRole ? roles : entries;
-        for (Entry entry : new Entries(oid).of(after, parts)) {
+        for (Entry entry : next.of(after, parts)) {
             if (!gone.remove(entry)) {
                 changed = changed.with(entry, true);
             }
@@ -108,14 +123,18 @@ public record SchemaIndex(
         return new SchemaIndex(
                 isRole ? entries : changed,
                 isRole ? changed : roles,
-                parts.isEmpty() ? partitions.without(oid) : partitions.with(oid, parts));
+                parts.isEmpty() ? partitions.without(oid) : partitions.with(oid, parts),
+                next.parsed().isEmpty()
+                        ? parsed.without(oid)
+                        : parsed.with(oid, Map.copyOf(next.parsed())));
     }
 
     SchemaIndex and(SchemaIndex others) {
         return new SchemaIndex(
                 entries.and(others.entries),
                 roles.and(others.roles),
-                partitions.and(others.partitions));
+                partitions.and(others.partitions),
+                parsed.and(others.parsed));
     }
 
     /// The oids of [Kind#PART] that a descriptor has.
@@ -143,9 +162,13 @@ public record SchemaIndex(
     }
 
     /// Collects the entries of one descriptor.
-    private record Entries(long owner, Set<Entry> all) {
-        Entries(long owner) {
-            this(owner, new HashSet<>());
+    private record Entries(
+            long owner,
+            Set<Entry> all,
+            Map<String, List<Entry>> known,
+            Map<String, List<Entry>> parsed) {
+        Entries(long owner, Map<String, List<Entry>> known) {
+            this(owner, new HashSet<>(), known, new HashMap<>());
         }
 
         Set<Entry> of(@Nullable Object descriptor, List<TablePart> parts) {
@@ -168,9 +191,60 @@ public record SchemaIndex(
             }
             parts.forEach(part -> name(Kind.RELATION, part.schema(), part.name()));
             partsOf(descriptor).forEach(oid -> all.add(new Entry(Kind.PART, oid, "", "", owner)));
-            Mentions.of(descriptor)
-                    .forEach(oid -> all.add(new Entry(Kind.MENTION, oid, "", "", owner)));
+            if (descriptor instanceof CatalogObject object) {
+                object.references().stream()
+                        .filter(each -> needsEntry(each, object))
+                        .forEach(each -> add(each.target(), all));
+            }
             return all;
+        }
+
+        /// Parts are found with their object, and partitions by [Kind#PARENT].
+        private boolean needsEntry(Reference reference, CatalogObject object) {
+            return switch (reference.type()) {
+                case NORMAL, EMBEDDED -> true;
+                case AUTOMATIC ->
+                        reference.target() instanceof Reference.Id(CommentTarget to)
+                                && to.objectOid() != owner
+                                && !(object instanceof TableDescriptor
+                                        && reference.from().classOid() == CommentTarget.RELATION);
+                case INTERNAL, MEMBER, PARTITION_PRIMARY, PARTITION_SECONDARY -> false;
+            };
+        }
+
+        private void add(Reference.Target target, Set<Entry> keys) {
+            switch (target) {
+                case Reference.Id(CommentTarget to) -> {
+                    if (!References.isBuiltInType(to)) {
+                        keys.add(new Entry(Kind.REFERENCE, to.objectOid(), "", "", owner));
+                    }
+                }
+                case Reference.NamedSchema(String name) ->
+                        keys.add(new Entry(Kind.REFERENCE, 0, name, "", owner));
+                case Reference.NamedExtension(String name) ->
+                        keys.add(new Entry(Kind.REFERENCE, 0, "", name, owner));
+                case Reference.Sql sql ->
+                        keys.addAll(
+                                parsed.computeIfAbsent(
+                                        sql.text(),
+                                        text ->
+                                                known.containsKey(text)
+                                                        ? known.get(text)
+                                                        : parse(sql)));
+                case Reference.Columns _ -> {}
+            }
+        }
+
+        /// Loading a catalog must not fail for a cancel or a small stack.
+        private List<Entry> parse(Reference.Sql sql) {
+            Set<Entry> keys = new HashSet<>();
+            try {
+                Cancellation.ignore(
+                        () -> References.parse(sql).forEach(target -> add(target, keys)));
+            } catch (QuorateException | StackOverflowError unparsed) {
+                keys.add(new Entry(Kind.REFERENCE, UNPARSED.oid(), "", "", owner));
+            }
+            return List.copyOf(keys);
         }
 
         private void names(TableDescriptor table) {

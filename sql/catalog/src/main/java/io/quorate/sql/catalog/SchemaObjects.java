@@ -198,13 +198,19 @@ public record SchemaObjects(
     }
 
     /// Removes the comments and rights that have lost their object since an earlier state, or were added without one.
-    public SchemaObjects withoutOrphans(SchemaObjects earlier) {
+    ///
+    /// @param database has the extensions, which can have rights too; null for temporary objects
+    public SchemaObjects withoutOrphans(
+            SchemaObjects earlier, @Nullable DatabaseDescriptor database) {
         SchemaObjects kept = this;
         for (CommentTarget orphan : orphanedComments(earlier)) {
             kept = kept.withComment(orphan, null);
         }
         for (long orphan : orphanedRights(earlier)) {
-            kept = kept.withoutRights(orphan);
+            if (database == null
+                    || database.extensions().stream().noneMatch(each -> each.oid() == orphan)) {
+                kept = kept.withoutRights(orphan);
+            }
         }
         return kept;
     }

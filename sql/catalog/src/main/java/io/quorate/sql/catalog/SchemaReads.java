@@ -105,7 +105,7 @@ public final class SchemaReads {
         // The users of a table are looked up for their foreign keys and owned sequences only.
         return all.stream()
                 .filter(each ->
-                        key.kind() != SchemaIndex.Kind.MENTION
+                        key.kind() != SchemaIndex.Kind.REFERENCE
                                 || each instanceof TableDescriptor
                                 || each instanceof SequenceDescriptor)
                 .map(each -> definition(lookup, each))

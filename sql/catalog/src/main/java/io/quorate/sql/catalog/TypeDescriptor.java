@@ -137,6 +137,13 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
                     .build();
         }
 
+        public CompositeType withoutField(int number) {
+            return withDomain(number, 0)
+                    .withFields(
+                            fields.stream().filter(field -> field.number() != number).toList(),
+                            nextNumber);
+        }
+
         public CompositeType withFields(List<SqlType.Field> newFields, int newNextNumber) {
             return RecordCopy.of(this)
                     .set(CompositeType::fields)

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -22,7 +23,6 @@ import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.stored.CollationNames;
 import io.quorate.sql.stored.Deparser;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Collation;
@@ -57,8 +57,9 @@ final class CreateTableAs {
         if (create.materializedView()) {
             Schema schema = session.changes().known();
             BoundView bound = session.definitions().view(query);
-            if (Dependencies.of(bound.query(), schema).stream()
-                    .anyMatch(target -> session.changes().temporary().hasRelation(target.oid()))) {
+            if (Uses.of(bound.query(), schema).stream()
+                    .anyMatch(
+                            target -> session.changes().temporary().hasRelation(target.object()))) {
                 throw new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         "materialized views must not use temporary tables or views");

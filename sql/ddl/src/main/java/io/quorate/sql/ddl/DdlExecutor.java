@@ -4,7 +4,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.RegionClient;
-import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -31,7 +30,6 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.resolve.UserTypes;
-import io.quorate.sql.ddl.role.OwnedDrops;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.routine.RoutineChanges;
@@ -40,7 +38,6 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
-import io.quorate.sql.ddl.table.Dependents;
 import io.quorate.sql.ddl.table.ExclusionChanges;
 import io.quorate.sql.ddl.table.IdBlock;
 import io.quorate.sql.ddl.table.IndexChanges;
@@ -77,7 +74,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -276,27 +272,10 @@ public final class DdlExecutor {
 
     /// The statements about roles and their rights; returns the command tag.
     public String run(RoleStatement statement, DdlSession session) {
-        OwnedDrops drops =
-                new OwnedDrops() {
-                    @Override
-                    public void dropRoutines(List<Securable> owned, boolean cascade) {
-                        Schema schema = session.changes().known();
-                        Dependents dependents = new Dependents(session);
-                        owned.forEach(object -> dependents.going(object.oid()));
-                        dependents.dropRoutines(
-                                owned.stream()
-                                        .map(object -> schema.routine(object.oid()))
-                                        .filter(Objects::nonNull)
-                                        .toList(),
-                                cascade);
-                    }
-
-                    @Override
-                    public void drop(ObjectStatement.Drop drop) {
-                        DdlExecutor.this.drop(drop, session);
-                    }
-                };
-        return Roles.run(statement, drops, session);
+        return Roles.run(
+                statement,
+                (owned, cascade) -> Drops.drop(owned, cascade, partitions, session),
+                session);
     }
 
     /// The statements about functions, procedures and aggregates; returns the command tag.

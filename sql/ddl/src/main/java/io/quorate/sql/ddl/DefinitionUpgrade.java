@@ -4,6 +4,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -16,6 +17,7 @@ import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.UnboundText;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -26,7 +28,6 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.build.Trees;
-import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.TypeKind;
@@ -272,7 +273,7 @@ public final class DefinitionUpgrade {
                 bound,
                 node -> {
                     if (BoundSql.read(node) instanceof BoundSql.Value value) {
-                        types.add(BoundSql.type(value.typeOid(), changes.known()));
+                        types.add(RoutineTypes.of(value.typeOid(), changes.known()));
                     }
                 });
         return types.stream().anyMatch(type -> contains(type, test));

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
@@ -11,7 +12,6 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -89,15 +89,15 @@ public final class Namespaces {
             throw DdlErrors.unsupported("renaming schema " + from, 0);
         }
         refuseReserved(to);
-        changes.takeOver(tablesIn(from, known));
+        changes.takeOver(tablesIn(found, known));
         Schema locked = changes.known();
         DdlErrors.requireSchema(from, locked, 0);
         if (locked.hasNamespace(to)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_SCHEMA, "schema \"" + to + "\" already exists");
         }
-        changes.takeOver(tablesIn(from, locked));
-        for (TableDescriptor table : tablesIn(from, changes.known())) {
+        changes.takeOver(tablesIn(found, locked));
+        for (TableDescriptor table : tablesIn(found, changes.known())) {
             Partitioning parts = table.partitioning();
             changes.put(
                     table.change()
@@ -111,47 +111,22 @@ public final class Namespaces {
                                                             : each))
                             .build());
         }
-        locked.sequences().stream()
-                .filter(each -> each.schema().equals(from))
-                .forEach(each -> changes.put(each.withSchema(to)));
-        locked.views().stream()
-                .filter(each -> each.schema().equals(from))
-                .forEach(each -> changes.put(each.withName(to, each.name())));
-        locked.types().stream()
-                .filter(each -> each.schema().equals(from))
-                .forEach(each -> changes.put(each.withName(to, each.name())));
-        locked.routines().stream()
-                .filter(each -> each.schema().equals(from))
-                .forEach(each -> changes.put(each.withName(to, each.name())));
-        locked.collations().stream()
-                .filter(each -> each.schema().equals(from))
-                .forEach(each -> changes.put(each.withName(to, each.name())));
-        forgetInitialPublic(found, changes);
+        for (CatalogObject.InSchema member :
+                changes.known().referrersOf(found, CatalogObject.InSchema.class)) {
+            if (member.schema().equals(from)) {
+                changes.put(member.withName(to, member.name()));
+            }
+        }
+        if (found.oid() == Schema.PUBLIC_OID) {
+            changes.put(changes.known().database().withoutInitialPublic());
+        }
         changes.put(new NamespaceDescriptor(found.oid(), to));
     }
 
-    /// Removes a schema whose contents are gone.
-    static void remove(NamespaceDescriptor namespace, SchemaTransaction changes) {
-        long oid = namespace.oid();
-        if (oid == Schema.PUBLIC_OID) {
-            // These never count as orphans, since this schema need not be stored.
-            changes.comment(new CommentTarget(CommentTarget.NAMESPACE, oid, 0), null);
-            changes.changeIn(changes.known().databaseOid(), objects -> objects.withoutRights(oid));
-        }
-        forgetInitialPublic(namespace, changes);
-        changes.remove(namespace);
-    }
-
-    private static void forgetInitialPublic(
-            NamespaceDescriptor namespace, SchemaTransaction changes) {
-        if (namespace.oid() == Schema.PUBLIC_OID) {
-            changes.put(changes.known().database().withoutInitialPublic());
-        }
-    }
-
     /// The tables that are in a schema or have a partition there.
-    private static List<TableDescriptor> tablesIn(String namespace, Schema schema) {
-        return schema.tables().stream()
+    private static List<TableDescriptor> tablesIn(NamespaceDescriptor found, Schema schema) {
+        String namespace = found.name();
+        return schema.referrersOf(found, TableDescriptor.class).stream()
                 .filter(table ->
                         table.schema().equals(namespace)
                                 || TablePart.of(table).stream()
@@ -226,11 +201,9 @@ public final class Namespaces {
         Schema locked = changes.known();
         refuseTaken(locked, to, table.name());
         table.indexes().forEach(index -> refuseTaken(locked, to, index.name()));
-        for (SequenceDescriptor sequence : locked.sequences()) {
-            if (sequence.ownerTable() == table.oid()) {
-                refuseTaken(locked, to, sequence.name());
-                changes.put(sequence.withSchema(to));
-            }
+        for (SequenceDescriptor sequence : locked.sequencesOf(table.oid())) {
+            refuseTaken(locked, to, sequence.name());
+            changes.put(sequence.withSchema(to));
         }
         changes.put(table.withSchema(to));
     }

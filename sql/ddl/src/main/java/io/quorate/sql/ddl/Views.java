@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.catalog.collation.Collations;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -18,7 +19,6 @@ import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateView;
 import io.quorate.sql.parse.ast.Option;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Collation;
@@ -161,8 +161,8 @@ final class Views {
         TemporaryObjects temporary = session.changes().temporary();
         boolean becomesTemporary =
                 !Schema.isTemporary(place)
-                        && Dependencies.of(bound.query(), session.changes().known()).stream()
-                                .anyMatch(target -> temporary.hasRelation(target.oid()));
+                        && Uses.of(bound.query(), session.changes().known()).stream()
+                                .anyMatch(target -> temporary.hasRelation(target.object()));
         if (becomesTemporary) {
             session.notice("00000", "view \"" + name + "\" will be a temporary view");
         }

@@ -8,6 +8,7 @@ import io.quorate.sql.bind.query.SubscriptBinder;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Volatility;
@@ -16,7 +17,7 @@ import io.quorate.sql.function.array.SliceAssignment;
 import io.quorate.sql.function.extension.HstoreFunctions;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression.Accessor;
-import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.BoundForms;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.SqlArray;
@@ -181,7 +182,8 @@ final class PartAssignmentBinder {
         Binding binding = expressions.binding();
         binding.record(found -> found.field(written, type));
         BoundSql.FieldId id = BoundSql.FieldId.parse(written.name());
-        String name = id == null ? written.name() : id.currentName(binding.context().schema());
+        String name =
+                id == null ? written.name() : BoundForms.fieldName(id, binding.context().schema());
         int index = fields.stream().map(SqlType.Field::name).toList().indexOf(name);
         if (index < 0) {
             String shown =

@@ -21,12 +21,13 @@ import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
-import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.BoundForms;
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SessionFormat;
@@ -200,8 +201,8 @@ public final class ExpressionBinder {
                 binding.declare(call, binding.declaredType(routine.call()));
                 yield bound;
             }
-            case BoundSql.Value value -> value.decode(binding.context().schema());
-            case BoundSql.CompositeRow row -> bind(row.row(binding.context().schema()));
+            case BoundSql.Value value -> BoundForms.constant(value, binding.context().schema());
+            case BoundSql.CompositeRow row -> bind(BoundForms.row(row, binding.context().schema()));
             case BoundSql.OwnRow _ -> rows.wholeRow(scope.tables().getFirst(), call);
             case BoundSql.Expansion expansion -> bind(expansion.call());
             case BoundSql.PartitionValue value -> {

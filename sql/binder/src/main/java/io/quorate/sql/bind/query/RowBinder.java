@@ -11,10 +11,11 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.Accessor;
-import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.BoundForms;
 import io.quorate.sql.stored.RangeEntry;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
@@ -281,6 +282,6 @@ final class RowBinder {
     private String nameOf(Accessor.Field field, SqlType record) {
         binding.record(found -> found.field(field, record));
         BoundSql.FieldId id = BoundSql.FieldId.parse(field.name());
-        return id == null ? field.name() : id.currentName(binding.context().schema());
+        return id == null ? field.name() : BoundForms.fieldName(id, binding.context().schema());
     }
 }

@@ -8,7 +8,7 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.parse.ast.OperatorName;
-import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.BoundForms;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
@@ -80,7 +80,7 @@ public final class OperatorBinder {
         String namespace = String.join(".", name.schema());
         if (!name.schema().isEmpty()
                 && !namespace.equals("pg_catalog")
-                && BoundSql.extensionOf(name, binding.context().schema()) == null
+                && BoundForms.extensionOf(name, binding.context().schema()) == null
                 && !AvailableExtension.hasOperators(namespace, binding.context().schema())) {
             throw Errors.unsupported("an operator of schema " + namespace, name.position());
         }

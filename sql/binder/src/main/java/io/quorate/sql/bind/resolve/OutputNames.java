@@ -1,10 +1,10 @@
 package io.quorate.sql.bind.resolve;
 
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.stored.BoundSql;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

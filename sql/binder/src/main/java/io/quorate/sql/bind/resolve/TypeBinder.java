@@ -4,11 +4,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
-import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeNames;
 import io.quorate.sql.type.Typmods;
@@ -85,7 +86,7 @@ public final class TypeBinder {
     private static @Nullable SqlType rowType(TypeName name, BindContext context) {
         int oid = BoundSql.id(name.name());
         if (oid >= 0) {
-            return BoundSql.type(oid, context.schema());
+            return RoutineTypes.of(oid, context.schema());
         }
         List<String> qualifier = name.name().qualifier();
         Relation relation =
@@ -95,7 +96,7 @@ public final class TypeBinder {
                                 name.name().last(),
                                 context.searchPath());
         return relation instanceof TableDescriptor
-                ? BoundSql.type((int) relation.oid(), context.schema())
+                ? RoutineTypes.of(relation.oid(), context.schema())
                 : null;
     }
 

@@ -4,6 +4,7 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.inverted.opclass.GistClass;
 import io.quorate.sql.inverted.opclass.OperatorClasses;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.cast.Casts;
@@ -55,5 +56,10 @@ public final class InstalledClasses {
                                         (OperatorClass each) -> !each.inputType().sameTypeAs(type))
                                 .thenComparing(each -> !each.inputType().preferred()))
                 .orElse(null);
+    }
+
+    public static boolean has(GistClass operatorClass, Schema schema) {
+        return !operatorClass.isOfExtension()
+                || schema.database().extension(AvailableExtension.BTREE_GIST.sqlName()) != null;
     }
 }

@@ -71,6 +71,16 @@ public record CommentTarget(long classOid, long objectOid, int subId)
         return classOid == DATABASE || classOid == ROLE;
     }
 
+    /// The object that a column belongs to; the same address for anything else.
+    public CommentTarget whole() {
+        return subId == 0 ? this : new CommentTarget(classOid, objectOid, 0);
+    }
+
+    /// Whether the other address is this one, or one of its columns.
+    public boolean contains(CommentTarget other) {
+        return equals(other) || equals(other.whole());
+    }
+
     @Override
     public int compareTo(CommentTarget other) {
         return ORDER.compare(this, other);

@@ -168,6 +168,11 @@ public record IndexDescriptor(
                 .build();
     }
 
+    /// The primary index of a table without a primary key.
+    public static IndexDescriptor hiddenPrimary(int keyId) {
+        return new IndexDescriptor(0, keyId, "", true, true, List.of(), null);
+    }
+
     /// See [ColumnOrder#collation].
     public List<Collation> collations() {
         return orders.stream().map(ColumnOrder::collation).filter(Objects::nonNull).toList();

@@ -1,5 +1,6 @@
 package io.quorate.sql.textsearch.catalog;
 
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.textsearch.Dictionary;
 import java.util.Locale;
 
@@ -8,7 +9,7 @@ public enum Template {
     SIMPLE(3727, 3725, "simple dictionary: just lower case and check for stopword"),
     SNOWBALL(13_150, 13_148, "snowball stemmer"),
     /// The catalog lists no functions for it.
-    UNACCENT(14_153, 0, "");
+    UNACCENT(AvailableExtension.UNACCENT_TEMPLATE_OID, 0, "");
 
     private final long oid;
     private final long initFunction;

@@ -135,4 +135,9 @@ public final class TableRewrites {
         }
         return new TableStatistics(known.rows(), known.madeMillis(), kept);
     }
+
+    /// The rows of a table that is taken over move under hidden row ids. Its columns stay NOT NULL.
+    public static void dropPrimaryKey(TableDescriptor table, DdlSession session) {
+        rewrite(table, table.withPrimary(IndexDescriptor.hiddenPrimary(1)), Map.of(), session);
+    }
 }

@@ -6,7 +6,9 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -69,6 +71,10 @@ public final class Extensions {
                     changes.known());
         }
         changes.put(extension);
+        long owner = session.principal().oid();
+        if (owner != RoleDescriptor.SUPERUSER && changes.allowsExtensionOwners()) {
+            changes.put(new RightsDescriptor(extension.oid(), owner, null));
+        }
     }
 
     private static Extension language(@Nullable String namespace) {
@@ -101,10 +107,5 @@ public final class Extensions {
                     ErrorCode.UNDEFINED_OBJECT, "extension \"" + name + "\" does not exist");
         }
         return extension;
-    }
-
-    /// Removes one whose dependents are gone.
-    public static void remove(Extension extension, SchemaTransaction changes) {
-        changes.remove(extension);
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;
+import io.quorate.sql.ddl.table.ConstraintChanges;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
@@ -368,7 +369,7 @@ public final class TreeAlterations {
 
     private void dropConstraint(AlterAction.DropConstraint drop, TableDescriptor table) {
         String name = drop.name().text();
-        long oid = oidOf(name, table);
+        long oid = ConstraintChanges.oidOf(name, table);
         if (oid != 0 && isInherited(name, table)) {
             throw invalid(
                     "cannot drop inherited constraint \"%s\" of relation \"%s\""
@@ -388,16 +389,7 @@ public final class TreeAlterations {
         if (isCheck) {
             dropCheck(drop, table);
         } else {
-            withCopies(oid, table)
-                    .forEach((each, copy) ->
-                            alter(
-                                    List.of(
-                                            new AlterAction.DropConstraint(
-                                                    false,
-                                                    new Name(copy, 0),
-                                                    drop.cascade(),
-                                                    drop.position())),
-                                    tableOf(each)));
+            alter(List.of(drop), table);
         }
     }
 
@@ -468,7 +460,7 @@ public final class TreeAlterations {
         List<TableDescriptor> tree = Hierarchy.withPartitions(table, changes.known());
         changes.takeOver(tree);
         tree.forEach(each -> session.refusePending(each, "ALTER TABLE"));
-        withCopies(oidOf(name, table), table)
+        withCopies(ConstraintChanges.oidOf(name, table), table)
                 .forEach((each, copy) ->
                         alter(
                                 List.of(
@@ -484,7 +476,7 @@ public final class TreeAlterations {
         Map<Long, String> names = new LinkedHashMap<>();
         Set<Long> oids = new HashSet<>(Set.of(constraint));
         for (TableDescriptor each : Hierarchy.withPartitions(current(table), changes.known())) {
-            constraintsOf(each)
+            ConstraintChanges.constraintsOf(each)
                     .forEach((name, oid) -> {
                         if (oid == constraint || oids.contains(each.inheritance().originOf(oid))) {
                             oids.add(oid);
@@ -495,23 +487,8 @@ public final class TreeAlterations {
         return names;
     }
 
-    private static Map<String, Long> constraintsOf(TableDescriptor table) {
-        Map<String, Long> oids = new LinkedHashMap<>();
-        table.checks().forEach(check -> oids.put(check.name(), check.oid()));
-        table.foreignKeys().forEach(key -> oids.put(key.name(), key.oid()));
-        table.indexes().stream()
-                .filter(index -> index.constraint() != null)
-                .forEach(index -> oids.put(index.name(), index.oid()));
-        return oids;
-    }
-
-    /// 0 if the table has no constraint of that name.
-    private static long oidOf(String constraint, TableDescriptor table) {
-        return constraintsOf(table).getOrDefault(constraint, 0L);
-    }
-
     private boolean isInherited(String constraint, TableDescriptor table) {
-        return table.inheritance().originOf(oidOf(constraint, table)) != 0
+        return table.inheritance().originOf(ConstraintChanges.oidOf(constraint, table)) != 0
                 || Hierarchy.parentsWithCheck(constraint, table, changes.known()) > 0;
     }
 

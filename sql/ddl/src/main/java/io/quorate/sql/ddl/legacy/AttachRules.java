@@ -4,9 +4,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.catalog.Derived;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.DependencyGraph;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
@@ -17,10 +20,8 @@ import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
-import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.parse.ast.TableStatement.OnCommit;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,7 +214,7 @@ final class AttachRules {
                             + " on "
                             + session.described(reference.table()));
         }
-        for (Derived view : ViewDependencies.readersOf(table.oid(), 0, schema)) {
+        for (Derived view : new DependencyGraph(schema).readersOf(table.oid())) {
             if (view.relation().columns().stream().anyMatch(column -> isRowType(column.type()))
                     || session.definitions().reliesOnKey(view.query(), table)) {
                 users.add(session.described(view.relation()));
@@ -259,12 +260,12 @@ final class AttachRules {
         if (column.defaultSql() != null || own == null || own.defaultSql() == null) {
             return false;
         }
-        Set<Dependencies.Target> used = Dependencies.of(own.defaultSql(), schema);
+        Set<Use> used = Uses.of(own.defaultSql(), schema);
         return schema.sequences().stream()
                 .anyMatch(sequence ->
                         sequence.ownerTable() == parent.oid()
                                 && sequence.ownerColumn() == column.id()
-                                && used.contains(new Dependencies.Target(sequence.oid(), 0)));
+                                && used.contains(new Use(sequence.oid(), 0)));
     }
 
     /// ON COMMIT acts on all rows of a temporary table, so each partition must ask for what its table does.

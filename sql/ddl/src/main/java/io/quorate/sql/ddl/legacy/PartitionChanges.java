@@ -21,13 +21,11 @@ import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
-import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.ddl.table.ColumnChanges;
 import io.quorate.sql.ddl.table.ForeignKeys;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionKeys;
-import io.quorate.sql.ddl.table.TableBuilder;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -178,10 +176,10 @@ public final class PartitionChanges {
         changes.temporary().setOnCommit(oid, changes.temporary().onCommit(old.oid()));
         changes.temporary().wrote(grown);
         session.change(Statements.copyRows(named(aside), named(grown), columns(grown)));
-        ViewDependencies.redirect(
+        QueryRedirection.redirect(
                 old, Check.present(changes.known().relation(oid), "it was attached"), session);
         changes.remove(aside);
-        ViewDependencies.redirectPartitions(old, grown, session);
+        QueryRedirection.redirectPartitions(old, grown, session);
         handover.to(grown, oid);
     }
 
@@ -219,8 +217,8 @@ public final class PartitionChanges {
                 temporary.onCommit(table.oid()) == OnCommit.DELETE_ROWS
                         ? OnCommit.DELETE_ROWS
                         : temporary.onCommit(part.oid()));
-        ViewDependencies.redirect(part, own, session);
-        ViewDependencies.redirectPartitions(part.table(), own, session);
+        QueryRedirection.redirect(part, own, session);
+        QueryRedirection.redirectPartitions(part.table(), own, session);
         session.change(
                 Statements.moveRows(
                         named(table),
@@ -248,7 +246,7 @@ public final class PartitionChanges {
 
     /// An empty table with the columns, constraints and indexes that the catalog lists for a partition.
     private TableDescriptor asTable(TableDescriptor listed, TablePart part, Schema schema) {
-        IndexDescriptor primary = TableBuilder.hiddenPrimary(1);
+        IndexDescriptor primary = IndexDescriptor.hiddenPrimary(1);
         List<IndexDescriptor> secondary = new ArrayList<>();
         for (IndexDescriptor index : listed.validIndexes()) {
             if (index.columnIds().isEmpty()) {

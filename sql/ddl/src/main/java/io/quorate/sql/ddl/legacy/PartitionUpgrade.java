@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.dependency.DependencyGraph;
 import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -19,8 +20,6 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.schema.ViewDependencies;
-import io.quorate.sql.ddl.table.TableBuilder;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.build.Statements;
@@ -87,7 +86,8 @@ public final class PartitionUpgrade {
         }
         // Writers lock a view before its table.
         for (TablePart part : TablePart.of(table)) {
-            ViewDependencies.readersOf(part.oid(), 0, schema)
+            new DependencyGraph(schema)
+                    .readersOf(part.oid())
                     .forEach(view -> session.changes().lockToAlter(view.relation()));
         }
         run(table, session);
@@ -158,7 +158,7 @@ public final class PartitionUpgrade {
             }
         }
         for (ListedTable each : listed) {
-            ViewDependencies.redirect(
+            QueryRedirection.redirect(
                     Check.present(each.part(), "it is a partition"),
                     TableChanges.current(changes, each.table()),
                     session);
@@ -222,7 +222,7 @@ public final class PartitionUpgrade {
                     inheritance.withLink(
                             oidOf(inherited.getKey()), oidOf(inherited.getValue().parent()));
         }
-        IndexDescriptor primary = TableBuilder.hiddenPrimary(1);
+        IndexDescriptor primary = IndexDescriptor.hiddenPrimary(1);
         List<IndexDescriptor> secondary = new ArrayList<>();
         for (IndexDescriptor index : table.indexes()) {
             // One that was created on the partition had its name in the schema of the table.

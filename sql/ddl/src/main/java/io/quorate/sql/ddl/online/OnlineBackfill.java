@@ -7,13 +7,13 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.exec.load.EntrySorter;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows.IndexEntry;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
@@ -75,7 +75,7 @@ final class OnlineBackfill implements AutoCloseable {
         range = Keys.ofIndex(table, table.primary());
         end = Check.present(range.end(), "an index has an end");
         batchRows = Math.max(BATCH_ROWS_MIN, rowsTotal / BATCHES + 1);
-        callsRoutine = Dependencies.callRoutine(table, session.changes().known());
+        callsRoutine = Uses.callRoutine(table, session.changes().known());
     }
 
     /// Whether an expression of the table calls a user's function.

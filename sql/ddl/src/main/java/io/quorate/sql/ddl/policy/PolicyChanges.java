@@ -10,6 +10,7 @@ import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.PolicyDescriptor.Command;
 import io.quorate.sql.catalog.part.RightsDescriptor;
@@ -29,7 +30,6 @@ import io.quorate.sql.parse.ast.ObjectStatement.CreatePolicy;
 import io.quorate.sql.parse.ast.ObjectStatement.PolicyClauses;
 import io.quorate.sql.parse.ast.ObjectStatement.RenamePolicy;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.stored.Dependencies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -189,8 +189,8 @@ public final class PolicyChanges {
             return otherwise;
         }
         StoredQuery stored = session.definitions().policyCondition(written, table);
-        if (Dependencies.of(stored, changes.known()).stream()
-                .anyMatch(target -> changes.temporary().hasRelation(target.oid()))) {
+        if (Uses.of(stored, changes.known()).stream()
+                .anyMatch(target -> changes.temporary().hasRelation(target.object()))) {
             throw DdlErrors.unsupported("a temporary object in a policy", written.position());
         }
         return stored;

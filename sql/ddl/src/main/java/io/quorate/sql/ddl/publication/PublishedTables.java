@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Right;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -25,7 +26,6 @@ import io.quorate.sql.parse.ast.ObjectStatement.PublishedTable;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.build.Trees;
-import io.quorate.sql.stored.Dependencies;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -129,8 +129,8 @@ record PublishedTables(DdlSession session) {
         if (Exprs.callsRoutine(bound) || !Exprs.isImmutable(bound)) {
             throw invalidFilter("User-defined or built-in mutable functions are not allowed.");
         }
-        if (!Dependencies.of(sql, session.changes().known()).stream()
-                .allMatch(target -> target.oid() < Layout.FIRST_DESCRIBED_OID)) {
+        if (!Uses.of(sql, session.changes().known()).stream()
+                .allMatch(target -> target.object() < Layout.FIRST_DESCRIBED_OID)) {
             throw invalidFilter("User-defined types are not allowed.");
         }
         return sql;

@@ -103,7 +103,7 @@ public final class DatabaseRestore {
                                             ? null
                                             : roles.grants(rights.grants())));
         }
-        return objects.withoutOrphans(old);
+        return objects.withoutOrphans(old, source.schema().database());
     }
 
     /// The copy of an index that its parent was still building becomes the partition's own.

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.DependencyGraph;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.ddl.backfill.KeyCopies;
@@ -21,7 +22,6 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.UtilityStatement;
@@ -142,7 +142,7 @@ public final class Flashback {
     /// What DROP … CASCADE took with the table.
     private void warnOfLostDependents(TableDescriptor table, Schema past) {
         Schema live = changes.known();
-        for (Derived view : ViewDependencies.readersOf(table.oid(), 0, past)) {
+        for (Derived view : new DependencyGraph(past).readersOf(table.oid())) {
             if (live.relation(view.oid()) == null) {
                 session.warn("01000", session.described(view.relation()) + " is not restored");
             }

@@ -4,7 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -21,23 +21,21 @@ import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.ExtensionType;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.RelationColumn;
-import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.catalog.reference.Reference;
+import io.quorate.sql.catalog.reference.Reference.Target;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.table.ExclusionChanges;
-import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.build.Trees;
-import io.quorate.sql.row.IndexTerms;
-import io.quorate.sql.stored.Dependencies;
-import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -90,7 +88,7 @@ final class Prerequisites {
         counterparts = new Counterparts(source, live);
         restored = new HashSet<>(objects.tables().keySet());
         restored.addAll(objects.sequences().keySet());
-        objects.tables().values().forEach(this::addNeedsOf);
+        objects.tables().values().forEach(table -> addNeedsOf(table, true));
         for (Need need = open.poll(); need != null; need = open.poll()) {
             Cancellation.step();
             resolve(need);
@@ -113,69 +111,26 @@ final class Prerequisites {
         });
     }
 
-    private void addNeedsOf(TableDescriptor table) {
-        for (ColumnDescriptor column : table.columns()) {
-            need(column.type(), true);
-            need(column.domain(), true);
-            need(Dependencies.of(column.defaultSql(), past), true);
-        }
-        table.collations().forEach(collation -> need(collation.oid(), true));
-        table.checks().forEach(check -> need(Dependencies.of(check.expressionSql(), past), true));
-        for (TriggerDescriptor trigger : table.triggers()) {
-            need(Dependencies.of(trigger, table, past), true);
-            need(trigger.referencedTable(), true);
-        }
-        table.rowSecurity().policies().forEach(policy -> need(Dependencies.of(policy, past), true));
-        table.inheritance().keys().forEach(key -> need(Dependencies.of(key, past), true));
-        if (table.partitioning() != null) {
-            table.partitioning().allKeys().forEach(key -> need(Dependencies.of(key, past), true));
-        }
-        if (table.query() != null) {
-            need(Dependencies.of(table.query().definition(), past), true);
-        }
-        for (IndexDescriptor index : table.secondary()) {
-            IndexTerms.classesOf(index).stream()
-                    .map(OperatorClass::extension)
-                    .filter(Objects::nonNull)
-                    .forEach(this::requireExtension);
-            if (index.isExclusion() && ExclusionChanges.extensionClassOf(table, index) != null) {
-                requireExtension(AvailableExtension.BTREE_GIST.sqlName());
-            }
-        }
+    private void addNeedsOf(CatalogObject object, boolean isRequired) {
+        storedTypes.addAll(EmbeddedTypes.in(object));
+        List<Target> targets =
+                object.references().stream()
+                        .filter(each -> isNeed(each, object))
+                        .map(Reference::target)
+                        .toList();
+        Uses.of(targets, past)
+                .forEach(use -> open.add(new Need(use.object(), use.column(), isRequired)));
     }
 
-    private void addNeedsOf(TypeDescriptor type, boolean isRequired) {
-        need(type.type(), isRequired);
-        switch (type) {
-            case DomainType domain -> {
-                need(domain.domain(), isRequired);
-                if (domain.collation() != null) {
-                    need(domain.collation().oid(), isRequired);
-                }
-                need(Dependencies.of(domain.defaultSql(), past), isRequired);
-                for (CheckDescriptor check : domain.checks()) {
-                    need(Dependencies.of(check.expressionSql(), past), isRequired);
-                }
-            }
-            case CompositeType composite ->
-                    composite.domains().forEach(field -> need(field.domain(), isRequired));
-            case EnumType _, ExtensionType _ -> {}
-        }
-    }
-
-    private void need(SqlType type, boolean isRequired) {
-        SqlType itself = Objects.requireNonNullElse(type.element(), type);
-        storedTypes.add((long) itself.oid());
-        need(itself.oid(), isRequired);
-        itself.fields().forEach(field -> need(field.type(), isRequired));
-    }
-
-    private void need(long oid, boolean isRequired) {
-        open.add(new Need(oid, 0, isRequired));
-    }
-
-    private void need(Set<Dependencies.Target> targets, boolean isRequired) {
-        targets.forEach(target -> open.add(new Need(target.oid(), target.column(), isRequired)));
+    /// A table can be restored without its parents and its foreign keys.
+    private static boolean isNeed(Reference reference, CatalogObject object) {
+        return reference.type() != Reference.Type.PARTITION_PRIMARY
+                && !(object instanceof TableDescriptor table
+                        && reference.target() instanceof Reference.Id
+                        && (reference.from().equals(table.address())
+                                || table.foreignKeys().stream()
+                                        .anyMatch(
+                                                key -> key.oid() == reference.from().objectOid())));
     }
 
     private void resolve(Need need) {
@@ -206,6 +161,8 @@ final class Prerequisites {
             resolve(sequence, need.isRequired());
         } else if (relation != null) {
             resolve(relation, need);
+        } else if (past.object(oid) instanceof CatalogObject.InSchema object) {
+            resolveByName(object, need.isRequired());
         } else if (need.isRequired()) {
             resolveOther(oid, owner);
         }
@@ -238,7 +195,7 @@ final class Prerequisites {
             settled.add(routine.oid());
             RoutineDescriptor bound = StandardBodies.upgraded(routine, past, session);
             missing = missing.with(bound);
-            need(Dependencies.of(bound, past), true);
+            addNeedsOf(bound, true);
             if (bound.body() instanceof RoutineDescriptor.Standard body && !body.isBound()) {
                 refuseCapture(body);
             }
@@ -291,6 +248,21 @@ final class Prerequisites {
         } else if (isRequired) {
             settled.add(sequence.oid());
             missing = missing.with(sequence.withOwner(0, 0));
+        }
+    }
+
+    /// For the kinds without rules of their own: a live object with the same name serves.
+    private void resolveByName(CatalogObject.InSchema object, boolean isRequired) {
+        CatalogObject now = source.isOwnPast() ? live.object(object.oid()) : null;
+        now =
+                now != null
+                        ? now
+                        : live.findObject(
+                                object.catalogKind(), object.schema(), object.name(), List.of());
+        if (now != null) {
+            use(object.oid(), now.oid());
+        } else if (isRequired) {
+            throw absent(object.noun(), object.schema(), object.name());
         }
     }
 

@@ -2,15 +2,16 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.sequence.CounterStore;
-import io.quorate.sql.stored.Dependencies;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -85,16 +86,16 @@ final class RestoredSequences {
 
     /// The table's own sequences and those of its defaults, also through domains and routines with standard bodies.
     private static List<SequenceDescriptor> usedBy(TableDescriptor table, Schema schema) {
-        Deque<Dependencies.Target> open = new ArrayDeque<>();
+        Deque<Use> open = new ArrayDeque<>();
         for (ColumnDescriptor column : table.visibleColumns()) {
-            open.addAll(Dependencies.of(column.defaultSql(), schema));
-            open.add(new Dependencies.Target(column.domain(), 0));
+            open.addAll(Uses.of(column.defaultSql(), schema));
+            open.add(new Use(column.domain(), 0));
         }
         List<SequenceDescriptor> sequences = new ArrayList<>(schema.sequencesOf(table.oid()));
         Set<Long> seen = new HashSet<>();
         while (!open.isEmpty()) {
             Cancellation.step();
-            long oid = open.remove().oid();
+            long oid = open.remove().object();
             if (!seen.add(oid)) {
                 continue;
             }
@@ -103,10 +104,10 @@ final class RestoredSequences {
             if (sequence != null) {
                 sequences.add(sequence);
             } else if (routine != null) {
-                open.addAll(Dependencies.of(routine, schema));
+                open.addAll(Uses.of(routine, schema));
             } else if (schema.type(oid) instanceof TypeDescriptor.DomainType domain) {
-                open.addAll(Dependencies.of(domain.defaultSql(), schema));
-                open.add(new Dependencies.Target(domain.domain(), 0));
+                open.addAll(Uses.of(domain.defaultSql(), schema));
+                open.add(new Use(domain.domain(), 0));
             }
         }
         return sequences;

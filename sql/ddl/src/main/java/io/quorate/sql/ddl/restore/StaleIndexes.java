@@ -3,14 +3,15 @@ package io.quorate.sql.ddl.restore;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.backfill.Renumbering;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,14 +42,14 @@ record StaleIndexes(Schema past, Renumbering numbers, ClusterMeta meta, DdlSessi
     }
 
     private boolean isStale(IndexDescriptor index, TableDescriptor table) {
-        Deque<Dependencies.Target> open = new ArrayDeque<>();
+        Deque<Use> open = new ArrayDeque<>();
         table.columns().stream()
                 .filter(column -> column.isHidden() && index.isAbout(column.id()))
-                .forEach(column -> open.addAll(Dependencies.of(column.defaultSql(), past)));
+                .forEach(column -> open.addAll(Uses.of(column.defaultSql(), past)));
         Set<Long> seen = new HashSet<>();
         while (!open.isEmpty()) {
             Cancellation.step();
-            long oid = open.remove().oid();
+            long oid = open.remove().object();
             if (!seen.add(oid)) {
                 continue;
             }
@@ -57,7 +58,7 @@ record StaleIndexes(Schema past, Renumbering numbers, ClusterMeta meta, DdlSessi
             }
             RoutineDescriptor routine = past.routine(oid);
             if (routine != null) {
-                open.addAll(Dependencies.of(routine, past));
+                open.addAll(Uses.of(routine, past));
             }
         }
         return false;

@@ -1,13 +1,9 @@
 package io.quorate.sql.ddl.role;
 
-import io.quorate.sql.access.Securable;
-import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.catalog.part.CommentTarget;
 import java.util.List;
 
-/// Carries out the drops of DROP OWNED.
+/// Drops the objects of DROP OWNED with their dependents.
 public interface OwnedDrops {
-    /// Drops the routines among a role's objects. The others are dropped next, so they may depend on those.
-    void dropRoutines(List<Securable> owned, boolean cascade);
-
-    void drop(ObjectStatement.Drop statement);
+    void drop(List<CommentTarget> owned, boolean cascade);
 }

@@ -9,14 +9,15 @@ import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Publication;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.DefaultRights;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor.Grant;
@@ -25,7 +26,6 @@ import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
@@ -33,24 +33,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Gives objects their owners: new ones, by OWNER TO, and by REASSIGN OWNED and DROP OWNED.
 public final class Ownership {
-    /// The order of DROP OWNED: what may depend on others comes first.
-    private static final List<String> DROP_ORDER =
-            List.of(
-                    Publication.NOUN,
-                    "view",
-                    "materialized view",
-                    "table",
-                    "sequence",
-                    "type",
-                    TextSearchDescriptor.NOUN,
-                    "collation",
-                    "schema");
 
     private Ownership() {}
 
@@ -173,6 +162,7 @@ public final class Ownership {
         String denial =
                 "permission denied to " + (receiver == null ? "drop" : "reassign") + " objects";
         RoleDescriptor heir = receiver == null ? null : Roles.resolve(receiver, session);
+        NavigableMap<Long, CommentTarget> dropped = new TreeMap<>();
         for (Name name : statement.roles()) {
             RoleDescriptor role = Roles.resolve(name, session);
             if (!actor.hasPrivilegesOf(role.oid())
@@ -188,64 +178,38 @@ public final class Ownership {
                                         role.name()));
             }
             if (heir == null) {
-                dropOwned(role, statement, drops, session);
+                Schema schema = session.changes().known();
+                for (Securable object : ownedBy(role, schema)) {
+                    if (object.kind() != Kind.DATABASE) {
+                        CatalogObject found = schema.object(object.oid());
+                        dropped.put(
+                                object.oid(),
+                                found != null
+                                        ? found.address()
+                                        : new CommentTarget(
+                                                CommentTarget.RELATION, object.oid(), 0));
+                    }
+                }
                 revokeAll(role.oid(), session);
                 new PolicyChanges(session).removeRole(role.oid());
                 continue;
             }
             for (Securable object : ownedBy(role, session.changes().known())) {
-                new StatementPrivileges(session.changes().known(), session.searchPath(), actor)
-                        .changeOwner(object, heir);
+                if (!(session.changes().known().object(object.oid())
+                        instanceof DatabaseDescriptor.Extension)) {
+                    new StatementPrivileges(session.changes().known(), session.searchPath(), actor)
+                            .changeOwner(object, heir);
+                }
                 move(object.oid(), heir.oid(), session.changes());
             }
         }
+        drops.drop(List.copyOf(dropped.descendingMap().values()), statement.cascade());
     }
 
     private static List<Securable> ownedBy(RoleDescriptor role, Schema schema) {
         return Securable.owned(schema).stream()
                 .filter(object -> Acls.owner(schema, object.oid()) == role.oid())
                 .toList();
-    }
-
-    private static void dropOwned(
-            RoleDescriptor role,
-            RoleStatement.Owned statement,
-            OwnedDrops drops,
-            DdlSession session) {
-        drops.dropRoutines(ownedBy(role, session.changes().known()), statement.cascade());
-        for (String noun : DROP_ORDER) {
-            Schema schema = session.changes().known();
-            List<Securable> objects =
-                    ownedBy(role, schema).stream()
-                            .filter(object -> object.noun().equals(noun))
-                            .toList();
-            Set<Long> oids = objects.stream().map(Securable::oid).collect(Collectors.toSet());
-            List<QualifiedName> names =
-                    objects.reversed().stream()
-                            // A partition goes with its parent.
-                            .filter(object ->
-                                    !(schema.relation(object.oid()) instanceof TablePart part
-                                            && oids.contains(part.parent())))
-                            .map(object ->
-                                    new QualifiedName(
-                                            object.kind() == Kind.SCHEMA
-                                                    ? List.of(object.name())
-                                                    : List.of(object.namespace(), object.name()),
-                                            statement.position()))
-                            .toList();
-            if (!names.isEmpty()) {
-                ObjectKind kind =
-                        ObjectKind.valueOf(noun.toUpperCase(Locale.ROOT).replace(' ', '_'));
-                drops.drop(
-                        new ObjectStatement.Drop(
-                                kind,
-                                false,
-                                false,
-                                names,
-                                statement.cascade(),
-                                statement.position()));
-            }
-        }
     }
 
     private static void revokeAll(long role, DdlSession session) {
@@ -291,6 +255,18 @@ public final class Ownership {
             }
             if (!kept.equals(creator.defaultRights())) {
                 changes.put(creator.withDefaultRights(kept));
+            }
+        }
+    }
+
+    /// Gives a role's extensions, in all databases, to the superuser. They do not keep the role from being dropped.
+    static void releaseExtensions(long role, SchemaTransaction changes) {
+        for (Schema schema : changes.catalog().schemas()) {
+            for (CatalogObject extension : schema.database().extensions()) {
+                if (extension.ownerIn(schema) == role) {
+                    changes.changeIn(
+                            schema.databaseOid(), all -> all.withoutRights(extension.oid()));
+                }
             }
         }
     }

@@ -213,6 +213,7 @@ public final class Roles {
                                 + role.name()
                                 + " because it is required by the database system");
             }
+            Ownership.releaseExtensions(role.oid(), changes);
             List<String> dependents = Ownership.dependents(role.oid(), session);
             if (!dependents.isEmpty()) {
                 throw new QuorateException(

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
 import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.dependency.DependencyGraph;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 
@@ -58,7 +59,7 @@ final class Replacement {
         }
         // Stored calls are arranged again each time that they are bound.
         if (old.isVariadic() != made.isVariadic()
-                && !schema.mentioning(old.oid(), Object.class).isEmpty()) {
+                && !new DependencyGraph(schema).to(old.address()).isEmpty()) {
             throw DdlErrors.unsupported("changing VARIADIC of a function that other objects use", 0)
                     .withHint(hint);
         }

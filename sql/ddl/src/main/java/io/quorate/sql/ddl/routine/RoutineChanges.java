@@ -12,11 +12,11 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.role.Grants;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.Dependents;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoutineCommand;
@@ -226,7 +226,8 @@ public final class RoutineChanges {
                 routines.add(routine);
             }
         }
-        new Dependents(session).dropRoutines(List.copyOf(routines), drop.cascade());
+        new Cascade(routines.stream().map(RoutineDescriptor::address).toList(), session)
+                .drop(drop.cascade());
     }
 
     /// A missing schema or type means that the routine is missing too.

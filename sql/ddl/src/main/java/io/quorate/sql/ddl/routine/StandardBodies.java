@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -18,11 +19,11 @@ import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Sources;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -133,7 +134,10 @@ public final class StandardBodies {
                 .flatMap(List::stream)
                 .filter(change -> change.before() != null)
                 .forEach(change ->
-                        users.addAll(after.mentioning(change.key(), RoutineDescriptor.class)));
+                        users.addAll(
+                                after.referrersOf(
+                                        Objects.requireNonNull(change.before()),
+                                        RoutineDescriptor.class)));
         // The labels of an enum are not in the descriptors that use it.
         for (PersistentTreeMap.Change<Long, TypeDescriptor> change :
                 now.types().changesSince(old.types())) {
@@ -146,7 +150,7 @@ public final class StandardBodies {
         // A text body also reaches columns and labels through the result of a routine that it
         // calls.
         for (RoutineDescriptor callee : List.copyOf(users)) {
-            after.mentioning(callee.oid(), RoutineDescriptor.class).stream()
+            after.referrersOf(callee, RoutineDescriptor.class).stream()
                     .filter(caller -> !caller.hasBoundBody())
                     .forEach(users::add);
         }
@@ -194,7 +198,7 @@ public final class StandardBodies {
         }
         List<StoredQuery> statements = new ArrayList<>(body.statements());
         statements.add(Sources.widened(statements.removeLast(), before, after));
-        Standard widened = Dependencies.withStatements(body, statements, 0, after);
+        Standard widened = Uses.withStatements(body, statements, 0, after);
         return ifBinds(() -> binder.returnsDeclaredType(widened), false) ? widened : body;
     }
 

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Replication;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -15,29 +16,22 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
-import io.quorate.sql.catalog.part.CheckDescriptor;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.PartitionIndex;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RightsDescriptor;
-import io.quorate.sql.catalog.part.TriggerDescriptor;
-import io.quorate.sql.stored.Dependencies;
-import io.quorate.sql.stored.Dependencies.Target;
-import io.quorate.sql.type.SqlType;
-import java.util.HashMap;
+import io.quorate.sql.catalog.reference.Reference;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import org.jspecify.annotations.Nullable;
 
 /// Computes the [Footprint] of the step from one catalog to another. Each kind of object states here
-/// which names it takes and what it depends on.
+/// which names it takes.
 final class CatalogDiff {
     static final String TABLE = "table";
     static final String DATABASE = "database";
@@ -53,23 +47,28 @@ final class CatalogDiff {
     private final Footprint footprint = new Footprint();
     private long scope = Catalog.SHARED;
 
-    /// The dependencies of the scope's expressions. A changed descriptor keeps most of its expressions.
-    private final Map<String, Set<Target>> parsed = new HashMap<>();
-
     /// What one descriptor means to other objects.
     ///
     /// @param names that no other object may have
     /// @param oids of itself and its parts, which others may depend on
     /// @param shape what dependents rely on, beyond the existence of `oids`
+    /// @param targets roles, databases and other objects that it depends on besides its `references`
     /// @param needs resources other than objects that it depends on
     private record Traits(
             Set<String> names,
             Set<Long> oids,
             Object shape,
-            Set<Target> targets,
+            Set<Use> targets,
+            Set<Reference.Target> references,
             Set<String> needs) {
         Traits(Object shape) {
-            this(new HashSet<>(), new HashSet<>(), shape, new HashSet<>(), new HashSet<>());
+            this(
+                    new HashSet<>(),
+                    new HashSet<>(),
+                    shape,
+                    new HashSet<>(),
+                    new HashSet<>(),
+                    new HashSet<>());
         }
     }
 
@@ -108,7 +107,7 @@ final class CatalogDiff {
         compare(DATABASE, before.databasesByOid(), after.databasesByOid(), this::database);
         for (Change<Long, SchemaObjects> changed : after.scopes().changesSince(before.scopes())) {
             scope = changed.key();
-            parsed.clear();
+
             if (scope == Catalog.SHARED) {
                 compareScope();
             } else if (after.database(scope) != null) {
@@ -201,14 +200,23 @@ final class CatalogDiff {
         footprint.exclusive().addAll(without(is.names(), was.names()));
         footprint.exclusive().addAll(without(was.names(), is.names()));
         footprint.shared().addAll(without(is.needs(), was.needs()));
-        for (Target target : without(is.targets(), was.targets())) {
-            if (target.oid() >= USER_OIDS || before.database(target.oid()) != null) {
-                footprint.shared().add(Footprint.object(target.oid()));
+        Set<Use> targets = without(is.targets(), was.targets());
+        targets.addAll(without(usesOnlyIn(is, was), usesOnlyIn(was, is)));
+        targets.removeIf(target -> is.oids().contains(target.object()));
+        for (Use target : targets) {
+            if (target.object() >= USER_OIDS || before.database(target.object()) != null) {
+                footprint.shared().add(Footprint.object(target.object()));
             }
-            if (before.table(target.oid()) != null) {
-                footprint.tables().add(target.oid());
+            if (before.table(target.object()) != null) {
+                footprint.tables().add(target.object());
             }
         }
+    }
+
+    /// Parses only the SQL that the other version of the descriptor lacks.
+    private Set<Use> usesOnlyIn(Traits one, Traits other) {
+        Set<Reference.Target> references = without(one.references(), other.references());
+        return references.isEmpty() ? Set.of() : Uses.of(references, after.schema(scope));
     }
 
     private static <T> Set<T> without(Set<T> all, Set<T> others) {
@@ -218,16 +226,30 @@ final class CatalogDiff {
     }
 
     private Traits object(long oid, CatalogObject object) {
-        return switch (object) {
-            case RoleDescriptor role -> role(oid, role);
-            case NamespaceDescriptor namespace -> namespace(oid, namespace);
-            case TypeDescriptor type -> type(oid, type);
-            case TableDescriptor table -> table(oid, table);
-            case SequenceDescriptor sequence -> sequence(oid, sequence);
-            case ViewDescriptor view -> view(oid, view);
-            case RoutineDescriptor routine -> routine(oid, routine);
-            default -> other(oid, (CatalogObject.InSchema) object);
-        };
+        Traits traits =
+                switch (object) {
+                    case RoleDescriptor role -> role(oid, role);
+                    case NamespaceDescriptor namespace -> namespace(oid, namespace);
+                    case TypeDescriptor type -> inRelationNames(type);
+                    case TableDescriptor table -> table(oid, table);
+                    case SequenceDescriptor sequence -> inRelationNames(sequence);
+                    case ViewDescriptor view -> inRelationNames(view);
+                    case RoutineDescriptor routine -> routine(oid, routine);
+                    default -> other(oid, (CatalogObject.InSchema) object);
+                };
+        for (Reference reference : object.references()) {
+            traits.oids().add(reference.from().objectOid() % TableDescriptor.ARRAY_OID_OFFSET);
+            if (reference.type() != Reference.Type.PARTITION_PRIMARY) {
+                traits.references().add(reference.target());
+            }
+        }
+        return traits;
+    }
+
+    private Traits inRelationNames(CatalogObject.InSchema object) {
+        Traits traits = new Traits(object);
+        add(traits, object.oid(), object.schema(), object.name());
+        return traits;
     }
 
     private Traits database(long oid, DatabaseDescriptor database) {
@@ -293,29 +315,6 @@ final class CatalogDiff {
         return traits;
     }
 
-    private Traits type(long oid, TypeDescriptor type) {
-        Traits traits = new Traits(type);
-        add(traits, oid, type.schema(), type.name());
-        depend(traits, type.type());
-        switch (type) {
-            case TypeDescriptor.DomainType domain -> {
-                traits.oids().add(domain.arrayOid());
-                depend(traits, domain.domain());
-                if (domain.collation() != null) {
-                    depend(traits, domain.collation().oid());
-                }
-                depend(traits, domain.defaultSql());
-                domain.checks().forEach(check -> add(traits, check));
-            }
-            case TypeDescriptor.CompositeType composite -> {
-                traits.oids().add(composite.relationOid());
-                composite.domains().forEach(field -> depend(traits, field.domain()));
-            }
-            case TypeDescriptor.EnumType _, TypeDescriptor.ExtensionType _ -> {}
-        }
-        return traits;
-    }
-
     /// The traits of an object whose kind has a space of names of its own.
     private Traits other(long oid, CatalogObject.InSchema object) {
         Traits traits = new Traits("");
@@ -328,32 +327,6 @@ final class CatalogDiff {
                                 object.schema() + "." + object.name()));
         traits.needs().add(schemaName(object.schema()));
         return traits;
-    }
-
-    private Traits sequence(long oid, SequenceDescriptor sequence) {
-        Traits traits = new Traits(sequence);
-        add(traits, oid, sequence.schema(), sequence.name());
-        depend(traits, sequence.ownerTable());
-        return traits;
-    }
-
-    private Traits view(long oid, ViewDescriptor view) {
-        Traits traits = new Traits(view);
-        add(traits, oid, view.schema(), view.name());
-        view.columns().forEach(column -> depend(traits, column.type()));
-        traits.targets().addAll(Dependencies.of(view.query(), after.schema(scope)));
-        addTriggers(traits, view.asTable());
-        return traits;
-    }
-
-    private void addTriggers(Traits traits, TableDescriptor table) {
-        for (TriggerDescriptor trigger : table.triggers()) {
-            traits.oids().add(trigger.oid());
-            traits.targets().addAll(Dependencies.of(trigger, table, after.schema(scope)));
-            if (trigger.referencedTable() != 0) {
-                depend(traits, trigger.referencedTable());
-            }
-        }
     }
 
     /// A new body leaves the shape alone.
@@ -372,7 +345,7 @@ final class CatalogDiff {
                                 scope,
                                 routine.schema() + "." + routine.name() + routine.inputTypes()));
         traits.needs().add(schemaName(routine.schema()));
-        traits.targets().addAll(Dependencies.of(routine, after.schema(scope)));
+
         return traits;
     }
 
@@ -389,25 +362,9 @@ final class CatalogDiff {
         table.indexes().stream()
                 .filter(index -> !index.columnIds().isEmpty())
                 .forEach(index -> add(traits, index.oid(), table.schema(), index.name()));
-        table.checks().forEach(check -> add(traits, check));
-        addTriggers(traits, table);
         for (PolicyDescriptor policy : table.rowSecurity().policies()) {
-            traits.oids().add(policy.oid());
-            traits.targets().addAll(Dependencies.of(policy, after.schema(scope)));
             policy.roles().forEach(role -> depend(traits, role));
         }
-        table.foreignKeys()
-                .forEach(key -> {
-                    traits.oids().add(key.oid());
-                    depend(traits, key.referencedTable());
-                    depend(traits, key.referencedIndex());
-                });
-        for (ColumnDescriptor column : table.columns()) {
-            depend(traits, column.type());
-            depend(traits, column.domain());
-            depend(traits, column.defaultSql());
-        }
-        table.collations().forEach(collation -> depend(traits, collation.oid()));
         for (TablePart part : TablePart.of(table)) {
             add(traits, part.oid(), part.schema(), part.name());
             for (PartitionIndex index : part.partition().indexes()) {
@@ -415,15 +372,6 @@ final class CatalogDiff {
                     add(traits, named.oid(), part.schema(), named.name());
                 }
             }
-        }
-        table.inheritance().keys().forEach(key -> depend(traits, key));
-        table.inheritance().parents().forEach(parent -> depend(traits, parent));
-        if (table.partitioning() != null) {
-            table.partitioning().allKeys().forEach(key -> depend(traits, key));
-        }
-        if (table.query() != null) {
-            traits.targets()
-                    .addAll(Dependencies.of(table.query().definition(), after.schema(scope)));
         }
         return traits;
     }
@@ -435,31 +383,11 @@ final class CatalogDiff {
         traits.needs().add(schemaName(schema));
     }
 
-    private void add(Traits traits, CheckDescriptor check) {
-        traits.oids().add(check.oid());
-        depend(traits, check.expressionSql());
-    }
-
     private String schemaName(String name) {
         return Footprint.row("schema name", scope, name);
     }
 
     private static void depend(Traits traits, long oid) {
-        traits.targets().add(new Target(oid, 0));
-    }
-
-    private static void depend(Traits traits, SqlType type) {
-        SqlType itself = Objects.requireNonNullElse(type.element(), type);
-        depend(traits, itself.oid());
-        itself.fields().forEach(field -> depend(traits, field.type()));
-    }
-
-    private void depend(Traits traits, @Nullable String expression) {
-        if (expression != null) {
-            traits.targets()
-                    .addAll(
-                            parsed.computeIfAbsent(
-                                    expression, sql -> Dependencies.of(sql, after.schema(scope))));
-        }
+        traits.targets().add(new Use(oid, 0));
     }
 }

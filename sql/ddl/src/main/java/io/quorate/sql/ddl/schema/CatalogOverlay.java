@@ -92,7 +92,10 @@ public final class CatalogOverlay {
         if (objects.equals(before)) {
             return;
         }
-        SchemaObjects after = scope == Catalog.SHARED ? objects : objects.withoutOrphans(before);
+        SchemaObjects after =
+                scope == Catalog.SHARED
+                        ? objects
+                        : objects.withoutOrphans(before, working.database(scope));
         edits.writer(scope).putChanges(before, after);
         working = working.with(scope, after);
     }

@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
@@ -37,7 +38,6 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.internal.InternalTransaction;
@@ -485,6 +485,10 @@ public final class SchemaTransaction {
         return ClusterFeature.UNICODE_CLASSES.isActive(manager.env());
     }
 
+    public boolean allowsExtensionOwners() {
+        return ClusterFeature.EXTENSION_OWNERS.isActive(manager.env());
+    }
+
     public boolean allowsCollations() {
         return ClusterFeature.COLLATIONS.isActive(manager.env());
     }
@@ -633,7 +637,7 @@ public final class SchemaTransaction {
                 && !table.isPartitioned()
                 && table.isCheckedByItself()
                 && !keepsSnapshot
-                && !Dependencies.callRoutine(table, known())
+                && !Uses.callRoutine(table, known())
                 && Keys.ofTable(table).stream().noneMatch(transaction::hasTouched);
     }
 
@@ -683,6 +687,7 @@ public final class SchemaTransaction {
     public void remove(CatalogObject object) {
         if (object.catalogKind().storage() == CatalogKind.Storage.EMBEDDED) {
             comment(object.address(), null);
+            changeIn(temporary.database(), objects -> objects.withoutRights(object.oid()));
             putDatabase(known().database().without(object));
         } else if (object instanceof DatabaseDescriptor database) {
             removeDatabase(database);

@@ -143,7 +143,8 @@ public final class TemporaryObjects {
     }
 
     void change(UnaryOperator<SchemaObjects> change) {
-        SchemaObjects objects = change.apply(current.objects()).withoutOrphans(current.objects());
+        SchemaObjects objects =
+                change.apply(current.objects()).withoutOrphans(current.objects(), null);
         memory.grow(DescriptorSizes.added(current.objects(), objects));
         current = new State(objects, current.onCommit());
     }

@@ -3,17 +3,17 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.CheckDescriptor;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.parse.Parser;
@@ -23,7 +23,9 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.build.Expressions;
 import io.quorate.sql.parse.ast.build.Statements;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// ALTER TABLE … ADD, VALIDATE, DROP and RENAME CONSTRAINT.
@@ -193,47 +195,10 @@ public final class ConstraintChanges {
             session.notice("00000", message + ", skipping");
             return;
         }
-        SchemaTransaction changes = session.changes();
-        Dependents dependents = new Dependents(session);
-        for (IndexDescriptor index : found.indexes()) {
-            if (name.equals(index.constraint())) {
-                dependents = Dependents.ofIndex(found, index, changes.known(), session);
-            }
-        }
-        String described = "constraint " + name + " on table " + session.shown(found);
-        if (name.equals(found.primary().constraint())) {
-            for (Derived view : groupingByKeyOf(found, session)) {
-                dependents.add(view, described);
-            }
-        }
-        dependents.judge(described, drop.cascade());
-        List<TableDescriptor> changed = new ArrayList<>(dependents.tables());
-        changed.add(found);
-        changes.takeOver(changed);
-        dependents.drop(changes);
-        if (name.equals(found.primary().constraint())) {
-            IndexChanges.dropPrimaryKey(TableChanges.current(changes, found), session);
-            return;
-        }
-        TableDescriptor table = TableChanges.current(changes, found);
-        List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
-        keys.removeIf(key -> key.name().equals(name));
-        List<CheckDescriptor> checks = new ArrayList<>(table.checks());
-        checks.removeIf(check -> check.name().equals(name));
-        List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
-        secondary.removeIf(index -> name.equals(index.constraint()));
-        changes.put(
-                table.withSecondary(secondary)
-                        .withChecks(checks)
-                        .withForeignKeys(keys)
-                        .withoutUnusedColumns());
-    }
-
-    /// The views that group by the primary key and select columns that it determines.
-    private static List<Derived> groupingByKeyOf(TableDescriptor table, DdlSession session) {
-        return ViewDependencies.readersOf(table.oid(), 0, session.changes().known()).stream()
-                .filter(view -> session.definitions().reliesOnKey(view.query(), table))
-                .toList();
+        Cascade.drop(
+                new CommentTarget(CommentTarget.CONSTRAINT, oidOf(name, found), 0),
+                drop.cascade(),
+                session);
     }
 
     /// ALTER CONSTRAINT, which only foreign keys have.
@@ -308,5 +273,20 @@ public final class ConstraintChanges {
                             + table.name()
                             + "\" already exists");
         }
+    }
+
+    /// 0 if the table has no constraint of that name.
+    public static long oidOf(String constraint, TableDescriptor table) {
+        return constraintsOf(table).getOrDefault(constraint, 0L);
+    }
+
+    public static Map<String, Long> constraintsOf(TableDescriptor table) {
+        Map<String, Long> oids = new LinkedHashMap<>();
+        table.checks().forEach(check -> oids.put(check.name(), check.oid()));
+        table.foreignKeys().forEach(key -> oids.put(key.name(), key.oid()));
+        table.indexes().stream()
+                .filter(index -> index.constraint() != null)
+                .forEach(index -> oids.put(index.name(), index.oid()));
+        return oids;
     }
 }

@@ -12,8 +12,6 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.schema.StoredExpressions;
-import io.quorate.sql.exclusion.GistClass;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
@@ -26,9 +24,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// Creates EXCLUDE constraints, and finds those that a change affects.
 public final class ExclusionChanges {
@@ -229,73 +225,8 @@ public final class ExclusionChanges {
         }
     }
 
-    /// A constraint goes silently with one of its plain columns, but needs CASCADE for a column of an expression.
-    static void addUsersOfColumn(
-            TableDescriptor table, String name, Dependents dependents, DdlSession session) {
-        int columnId = IndexChanges.columnOf(table, name).id();
-        for (IndexDescriptor index : table.exclusions()) {
-            boolean isInExpression =
-                    table.columns().stream()
-                            .anyMatch(column ->
-                                    column.isHidden()
-                                            && index.isAbout(column.id())
-                                            && column.defaultSql() != null
-                                            && StoredExpressions.namesColumn(
-                                                    column.defaultSql(), name));
-            if (isInExpression && !index.isAbout(columnId)) {
-                dependents.add(
-                        described(table, index, session),
-                        "column " + name + " of table " + session.shown(table));
-            }
-        }
-    }
-
-    /// For DROP EXTENSION btree_gist: the constraints that use one of its classes.
-    public static void addUsersOfExtension(Dependents dependents, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        for (TableDescriptor table : changes.known().tables()) {
-            for (IndexDescriptor index : table.exclusions()) {
-                GistClass used = extensionClassOf(table, index);
-                if (used != null) {
-                    dependents.add(
-                            new ExpressionUse(
-                                    table.oid(),
-                                    described(table, index, session),
-                                    Set.of(),
-                                    Set.of(),
-                                    () -> drop(table.oid(), index, changes)),
-                            "operator class " + used.name() + " for access method gist");
-                }
-            }
-        }
-    }
-
-    private static void drop(long tableOid, IndexDescriptor index, SchemaTransaction changes) {
-        TableDescriptor table = changes.known().table(tableOid);
-        if (table != null) {
-            changes.put(table.withoutIndex(index.oid()));
-        }
-    }
-
-    /// A class of `btree_gist` that the constraint uses; null if it needs none.
-    public static @Nullable GistClass extensionClassOf(
-            TableDescriptor table, IndexDescriptor index) {
-        for (int position : table.positionsOf(index.asDeclared())) {
-            GistClass used = GistClass.of(table.columns().get(position).type());
-            if (exclusionOf(index).isGist() && used != null && used.isOfExtension()) {
-                return used;
-            }
-        }
-        return null;
-    }
-
     private static IndexAttribute.Exclusion exclusionOf(IndexDescriptor index) {
         return Check.present(
                 index.attribute(IndexAttribute.Exclusion.class), "it is an exclusion constraint");
-    }
-
-    private static String described(
-            TableDescriptor table, IndexDescriptor index, DdlSession session) {
-        return "constraint " + index.name() + " on table " + session.shown(table);
     }
 }

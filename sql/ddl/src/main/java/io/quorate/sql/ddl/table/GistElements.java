@@ -4,11 +4,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.exclusion.GistClass;
 import io.quorate.sql.inverted.OperatorClass;
+import io.quorate.sql.inverted.opclass.GistClass;
 import io.quorate.sql.inverted.opclass.OperatorClasses;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -57,7 +58,7 @@ final class GistElements {
 
     static GistClass defaultClass(SqlType type, Schema schema) {
         GistClass found = GistClass.of(type);
-        if (found != null && found.isInstalled(schema)) {
+        if (found != null && InstalledClasses.has(found, schema)) {
             return found;
         }
         if (OperatorClasses.all().stream()
@@ -83,7 +84,8 @@ final class GistElements {
                     "operator class \"" + name + "\" in EXCLUDE", named.position());
         }
         if (GistClass.ALL.stream()
-                .noneMatch(each -> each.name().equals(name) && each.isInstalled(schema))) {
+                .noneMatch(
+                        each -> each.name().equals(name) && InstalledClasses.has(each, schema))) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT,
                     "operator class \"%s\" does not exist for access method \"gist\""

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Generation;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
+import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -67,19 +68,15 @@ final class IdentityChanges {
         }
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(found));
-        Dependents dependents = new Dependents(session);
-        dependents.going(found, column.name());
-        dependents.addUsersOfSequences(found, column.id());
-        dependents.judge("the identity of column " + column.name(), false);
-        for (SequenceDescriptor sequence : changes.known().sequencesOf(found.oid())) {
-            if (sequence.ownerColumn() == column.id()) {
-                changes.remove(sequence);
-            }
-        }
         put(
                 TableChanges.current(changes, found),
                 column.withIdentity(Identity.NONE).withDefault(null),
                 session);
+        for (SequenceDescriptor sequence : changes.known().sequencesOf(found.oid())) {
+            if (sequence.ownerColumn() == column.id()) {
+                Cascade.drop(sequence.address(), false, session);
+            }
+        }
     }
 
     /// DROP EXPRESSION: the column keeps what was computed.

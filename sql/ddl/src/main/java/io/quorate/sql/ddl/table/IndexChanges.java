@@ -328,12 +328,6 @@ public final class IndexChanges {
         return table.withColumns(columns, table.nextColumnId()).withPrimary(primary);
     }
 
-    /// The rows of a table that is taken over move under hidden row ids. Its columns stay NOT NULL.
-    public static void dropPrimaryKey(TableDescriptor table, DdlSession session) {
-        TableRewrites.rewrite(
-                table, table.withPrimary(TableBuilder.hiddenPrimary(1)), Map.of(), session);
-    }
-
     /// ADD … USING INDEX. The index keeps its oid, and so the foreign keys that refer by it. A primary
     /// key holds the rows, so the table is rewritten for it.
     void adopt(

@@ -78,7 +78,7 @@ public final class LikeClause {
                                                                 type.domainOf(field.number()),
                                                                 schema)))
                                 .toList())
-                .primary(TableBuilder.hiddenPrimary(1))
+                .primary(IndexDescriptor.hiddenPrimary(1))
                 .build();
     }
 

@@ -6,13 +6,14 @@ import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.build.Trees;
-import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.BoundForms;
 import io.quorate.sql.stored.ImplicitCasts;
 import io.quorate.sql.stored.Normalizer;
 import io.quorate.sql.type.SqlType;
@@ -146,7 +147,7 @@ final class RetypedExpressions {
         if (!(BoundSql.read(node) instanceof BoundSql.Value value)) {
             return node;
         }
-        Expr.Constant constant = value.decode(session.changes().known());
+        Expr.Constant constant = BoundForms.constant(value, session.changes().known());
         return new Expression.StringLiteral(
                 TypeText.encode(
                         constant.type(),

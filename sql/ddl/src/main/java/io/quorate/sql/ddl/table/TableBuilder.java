@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -30,7 +31,6 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
-import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.collation.Collation;
@@ -516,7 +516,9 @@ public final class TableBuilder {
         }
         int keyId = 1;
         IndexDescriptor primary =
-                primaryKey == null ? hiddenPrimary(keyId++) : index(primaryKey, keyId++, columns);
+                primaryKey == null
+                        ? IndexDescriptor.hiddenPrimary(keyId++)
+                        : index(primaryKey, keyId++, columns);
         List<IndexDescriptor> secondary = new ArrayList<>();
         for (Key key : all) {
             if (!key.primary()) {
@@ -657,10 +659,6 @@ public final class TableBuilder {
     private static List<Integer> includedIds(
             List<String> names, List<ColumnDescriptor> of, int position) {
         return names.stream().map(name -> columnOf(name, of, position).id()).toList();
-    }
-
-    public static IndexDescriptor hiddenPrimary(int keyId) {
-        return new IndexDescriptor(0, keyId, "", true, true, List.of(), null);
     }
 
     /// 42704 for a type whose values have no order.

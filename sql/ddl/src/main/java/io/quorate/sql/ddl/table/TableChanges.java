@@ -6,14 +6,11 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
-import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
-import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.ReplicaIdentities;
 import io.quorate.sql.ddl.region.RegionAdmin;
@@ -35,8 +32,6 @@ import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -268,116 +263,16 @@ public final class TableChanges {
         dropColumn(name, drop.cascade(), found, session);
     }
 
-    /// Drops a column with all that needs it.
-    public static void dropColumn(String name, TableDescriptor found, DdlSession session) {
-        dropColumn(name, true, found, session);
-    }
-
     public static void dropColumn(
             String name, boolean cascade, TableDescriptor found, DdlSession session) {
         PartitionKeys.refuseChange(found, name, "drop column");
-        SchemaTransaction changes = session.changes();
-        Dependents dependents = dependentsOf(found, name, changes.known(), session);
-        dependents.judge("column " + name + " of table " + session.shown(found), cascade);
-        List<TableDescriptor> changed = new ArrayList<>(dependents.tables());
-        changed.add(found);
-        changes.takeOver(changed);
-        dependents.drop(changes);
-        ColumnDescriptor column = IndexChanges.columnOf(current(changes, found), name);
-        Set<Integer> gone = withGenerated(column, current(changes, found));
-        if (gone.stream().anyMatch(current(changes, found).primary()::isAbout)) {
-            IndexChanges.dropPrimaryKey(current(changes, found), session);
-        }
-
-        TableDescriptor table = current(changes, found);
-        List<CheckDescriptor> checks = new ArrayList<>();
-        for (CheckDescriptor check : table.checks()) {
-            if (!StoredExpressions.namesColumn(check.expressionSql(), name)
-                    && generatedFrom(name, table).stream()
-                            .noneMatch(each ->
-                                    !each.isHidden()
-                                            && StoredExpressions.namesColumn(
-                                                    check.expressionSql(), each.name()))) {
-                checks.add(check);
-            }
-        }
-        List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
-        keys.removeIf(key -> key.columnIds().stream().anyMatch(gone::contains));
-        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-        columns.removeIf(each -> gone.contains(each.id()));
-        List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
-        secondary.removeIf(index -> gone.stream().anyMatch(index::isAbout));
-        for (SequenceDescriptor sequence : changes.known().sequencesOf(table.oid())) {
-            if (gone.contains(sequence.ownerColumn())) {
-                changes.remove(sequence);
-            }
-        }
-        changes.put(
-                table.withColumns(columns, table.nextColumnId())
-                        .withSecondary(secondary)
-                        .withChecks(checks)
-                        .withForeignKeys(keys)
-                        .withoutUnusedColumns());
-    }
-
-    /// The ids of a column and of all that are computed from it, directly or not.
-    private static Set<Integer> withGenerated(ColumnDescriptor column, TableDescriptor table) {
-        Set<Integer> ids = new TreeSet<>(Set.of(column.id()));
-        if (!column.isHidden()) {
-            generatedFrom(column.name(), table)
-                    .forEach(each -> ids.addAll(withGenerated(each, table)));
-        }
-        return ids;
-    }
-
-    /// The columns that are computed from another, hidden ones included.
-    private static List<ColumnDescriptor> generatedFrom(String name, TableDescriptor table) {
-        List<ColumnDescriptor> found = new ArrayList<>();
-        for (ColumnDescriptor column : table.columns()) {
-            String sql = column.defaultSql();
-            if (column.isGenerated() && sql != null && StoredExpressions.namesColumn(sql, name)) {
-                found.add(column);
-            }
-        }
-        return found;
-    }
-
-    /// What else a column of that name takes with it: foreign keys that refer to it, and views.
-    private static Dependents dependentsOf(
-            TableDescriptor table, String name, Schema schema, DdlSession session) {
-        Dependents dependents = new Dependents(session);
-        addDependents(IndexChanges.columnOf(table, name), table, schema, dependents, session);
-        return dependents;
-    }
-
-    private static void addDependents(
-            ColumnDescriptor dropped,
-            TableDescriptor table,
-            Schema schema,
-            Dependents dependents,
-            DdlSession session) {
-        String name = dropped.name();
-        int columnId = dropped.id();
-        String on = "column " + name + " of table " + session.shown(table);
-        dependents.going(table, name);
-        for (ColumnDescriptor column : generatedFrom(name, table)) {
-            if (!column.isHidden()) {
-                dependents.add("column " + column.name() + " of table " + session.shown(table), on);
-                addDependents(column, table, schema, dependents, session);
-            }
-        }
-
-        for (Schema.Reference reference : schema.referencesTo(table)) {
-            IndexDescriptor index = table.index(reference.key().referencedIndex());
-            if (reference.key().referencedColumnIds().contains(columnId)) {
-                dependents.add(reference, on);
-            } else if (index != null && index.isAbout(columnId)) {
-                dependents.add(reference, "index " + index.name());
-            }
-        }
-        dependents.addUsers(table.oid(), columnId, on);
-        dependents.addUsersOfSequences(table, columnId);
-        ExclusionChanges.addUsersOfColumn(table, name, dependents, session);
+        Cascade.drop(
+                new CommentTarget(
+                        CommentTarget.RELATION,
+                        found.oid(),
+                        IndexChanges.columnOf(found, name).id()),
+                cascade,
+                session);
     }
 
     private TableBuilder builder(

@@ -2,30 +2,30 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.dependency.Dependency;
+import io.quorate.sql.catalog.dependency.DependencyGraph;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.catalog.part.PolicyDescriptor;
-import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.catalog.reference.Reference;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.collation.IndexCollations;
+import io.quorate.sql.ddl.drop.ObjectDescriptions;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
-import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction.AlterType;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
@@ -158,46 +158,27 @@ final class TypeChanges {
             }
         }
         Schema schema = session.changes().known();
-        for (TriggerDescriptor trigger : table.triggers()) {
-            if (Dependencies.of(trigger, table, schema)
-                    .contains(new Dependencies.Target(table.oid(), column.id()))) {
+        for (Dependency edge :
+                new DependencyGraph(schema)
+                        .to(new CommentTarget(CommentTarget.RELATION, table.oid(), column.id()))) {
+            String use =
+                    switch ((int) edge.from().classOid()) {
+                        case (int) CommentTarget.TRIGGER -> "in a trigger definition";
+                        case (int) CommentTarget.POLICY -> "in a policy definition";
+                        case (int) Reference.RULE -> "by a view or rule";
+                        default -> null;
+                    };
+            if (use != null) {
                 throw new QuorateException(
                                 ErrorCode.FEATURE_NOT_SUPPORTED,
-                                "cannot alter type of a column used in a trigger definition")
+                                "cannot alter type of a column used " + use)
                         .withDetail(
-                                "trigger %s on %s depends on column \"%s\""
+                                "%s depends on column \"%s\""
                                         .formatted(
-                                                trigger.name(),
-                                                session.described(table),
+                                                new ObjectDescriptions(schema, session)
+                                                        .of(edge.from(), edge.holder()),
                                                 column.name()));
             }
-        }
-        Dependencies.Target changed = new Dependencies.Target(table.oid(), column.id());
-        for (TableDescriptor secured : schema.mentioning(table.oid(), TableDescriptor.class)) {
-            for (PolicyDescriptor policy : secured.rowSecurity().policiesByOid()) {
-                if (Dependencies.of(policy, schema).contains(changed)) {
-                    throw new QuorateException(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "cannot alter type of a column used in a policy definition")
-                            .withDetail(
-                                    "policy %s on %s depends on column \"%s\""
-                                            .formatted(
-                                                    policy.name(),
-                                                    session.described(secured),
-                                                    column.name()));
-                }
-            }
-        }
-        for (Derived view : ViewDependencies.readersOf(table.oid(), column.id(), schema)) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "cannot alter type of a column used by a view or rule")
-                    .withDetail(
-                            "rule _RETURN on "
-                                    + session.described(view.relation())
-                                    + " depends on column \""
-                                    + column.name()
-                                    + "\"");
         }
     }
 

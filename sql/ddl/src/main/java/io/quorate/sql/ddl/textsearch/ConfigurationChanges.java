@@ -6,10 +6,12 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor;
 import io.quorate.sql.catalog.TextSearchDescriptor.Mapping;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -22,7 +24,6 @@ import io.quorate.sql.parse.ast.ObjectStatement.CreateSearchConfiguration;
 import io.quorate.sql.parse.ast.ObjectStatement.MappingChange;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.build.Trees;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.textsearch.Dictionary;
 import io.quorate.sql.textsearch.catalog.TextSearchCatalog;
 import io.quorate.sql.textsearch.catalog.TextSearchKind;
@@ -165,14 +166,12 @@ public record ConfigurationChanges(DdlSession session) {
 
     /// An update finds a row's old index entries by computing them again, so an indexed expression must keep its values.
     private void refuseIndexed(TextSearchDescriptor configuration) {
-        Dependencies.Target target = new Dependencies.Target(configuration.oid(), 0);
-        for (TableDescriptor table :
-                schema().mentioning(configuration.oid(), TableDescriptor.class)) {
+        Use target = new Use(configuration.oid(), 0);
+        for (TableDescriptor table : schema().referrersOf(configuration, TableDescriptor.class)) {
             if (table.columns().stream()
                     .anyMatch(column ->
                             column.isHidden()
-                                    && Dependencies.of(column.defaultSql(), schema())
-                                            .contains(target))) {
+                                    && Uses.of(column.defaultSql(), schema()).contains(target))) {
                 throw new QuorateException(
                                 ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
                                 "cannot change %s because an index of %s uses it"
@@ -214,8 +213,8 @@ public record ConfigurationChanges(DdlSession session) {
                         .anyMatch(column ->
                                 read.contains(column.name())
                                         && column.type().sameTypeAs(SqlType.REGCONFIG))
-                || Dependencies.of(sql, schema()).stream()
-                        .anyMatch(target -> schema().routine(target.oid()) != null);
+                || Uses.of(sql, schema()).stream()
+                        .anyMatch(target -> schema().routine(target.object()) != null);
     }
 
     private Map<TokenType, List<Long>> mappingsOf(long configuration) {

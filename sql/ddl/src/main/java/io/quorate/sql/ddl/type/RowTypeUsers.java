@@ -4,16 +4,13 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TypeDescriptor;
-import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.collation.Collation;
-import java.util.Set;
-import java.util.TreeSet;
 
 /// Keeps the columns, attributes and domains whose type is a table's row type in step with that table.
 public final class RowTypeUsers {
@@ -35,7 +32,8 @@ public final class RowTypeUsers {
                     || (now != null
                             && old.rowType().type().equals(now.rowType().type())
                             && !changesOrder(old, now))
-                    || !isUsed(old.oid(), after)) {
+                    || after.referrersOf(old).stream()
+                            .noneMatch(user -> EmbeddedTypes.in(user).contains(old.oid()))) {
                 continue;
             }
             if (now == null) {
@@ -46,24 +44,24 @@ public final class RowTypeUsers {
     }
 
     private static void follow(TableDescriptor old, TableDescriptor now, DdlSession session) {
-        Set<Long> inside = new TreeSet<>();
+
         for (ColumnDescriptor column : now.visibleColumns()) {
-            addComposites(column.type(), inside);
+
             int position = old.positionOf(column.id());
             if (position >= 0
                     && !isStoredAlike(old.columns().get(position).type(), column.type())) {
-                TypeAlterations.refuseStored(old.rowType(), session);
+                EmbeddedTypes.refuseStored(old.rowType(), session);
             }
         }
         if (changesOrder(old, now)) {
-            TypeAlterations.refuseStored(old.rowType(), session);
+            EmbeddedTypes.refuseStored(old.rowType(), session);
         }
-        if (inside.contains(now.oid())) {
+        if (EmbeddedTypes.in(now.rowType()).contains(now.oid())) {
             throw new QuorateException(
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "composite type " + now.name() + " cannot be made a member of itself");
         }
-        TypeAlterations.updateUsers(now.rowType(), session);
+        EmbeddedTypes.updateUsers(now.rowType(), session);
     }
 
     /// The constraints and partition bounds over stored rows rely on the collations of their fields.
@@ -81,27 +79,5 @@ public final class RowTypeUsers {
 
     private static boolean isStoredAlike(SqlType old, SqlType now) {
         return old.sameTypeAs(now) && old.typmod() == now.typmod();
-    }
-
-    private static boolean isUsed(long rowType, Schema schema) {
-        Set<Long> used = new TreeSet<>();
-        for (TableDescriptor table : schema.mentioning(rowType, TableDescriptor.class)) {
-            for (ColumnDescriptor column : table.columns()) {
-                addComposites(column.type(), used);
-            }
-        }
-        for (ViewDescriptor view : schema.mentioning(rowType, ViewDescriptor.class)) {
-            view.columns().forEach(column -> addComposites(column.type(), used));
-        }
-        schema.mentioning(rowType, TypeDescriptor.class)
-                .forEach(type -> addComposites(type.type(), used));
-        return used.contains(rowType);
-    }
-
-    private static void addComposites(SqlType type, Set<Long> found) {
-        SqlType own = type.element() == null ? type : type.element();
-        if (own.hasKnownFields() && found.add((long) own.oid())) {
-            own.fields().forEach(field -> addComposites(field.type(), found));
-        }
     }
 }

@@ -2,29 +2,29 @@ package io.quorate.sql.ddl.type;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Use;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.catalog.collation.Collations;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.reference.Reference;
+import io.quorate.sql.catalog.reference.Reference.Target;
+import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.resolve.ColumnCollations;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.schema.ViewDependencies;
-import io.quorate.sql.ddl.table.Dependents;
-import io.quorate.sql.ddl.table.ExpressionUse;
-import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.AlterComposite;
 import io.quorate.sql.parse.ast.ObjectStatement.AttributeAction;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// ALTER TYPE where the type itself changes. Columns tell their whole type, so that those of a changed one
 /// change with it; the rows stay as they are.
 public final class TypeAlterations {
-    private static final int FIRST_USER_OID = 16_384;
 
     private TypeAlterations() {}
 
@@ -50,7 +49,7 @@ public final class TypeAlterations {
             return;
         }
         UserTypes.free(new QualifiedName(List.of(schema, toName), name.position()), schema, known);
-        replace(type.withName(schema, toName), session);
+        EmbeddedTypes.replace(type.withName(schema, toName), session);
     }
 
     private static TypeDescriptor find(QualifiedName name, Schema schema, DdlSession session) {
@@ -73,7 +72,7 @@ public final class TypeAlterations {
             changed = altered(changed, action, session);
         }
         if (changed != type) {
-            replace(changed, session);
+            EmbeddedTypes.replace(changed, session);
         }
     }
 
@@ -111,16 +110,11 @@ public final class TypeAlterations {
                 }
                 SqlType.Field field = fields.remove(require(index, type, drop.attribute()));
                 changed = type.withDomain(field.number(), 0);
-                String described =
-                        "column "
-                                + field.name()
-                                + " of composite type "
-                                + session.shown(type.schema(), type.name());
-                Dependents dependents = new Dependents(session);
-                dependents.addUsers(type.oid(), field.number(), described);
-                dependents.judge(described, drop.cascade());
-                session.changes().takeOver(dependents.tables());
-                dependents.drop(session.changes());
+                Cascade.drop(
+                        new CommentTarget(
+                                CommentTarget.RELATION, type.relationOid(), field.number()),
+                        drop.cascade(),
+                        session);
             }
             case AttributeAction.AlterType alter -> {
                 int index = require(indexOf(type, alter.attribute()), type, alter.attribute());
@@ -189,11 +183,9 @@ public final class TypeAlterations {
 
     /// Values that are there are not converted.
     private static void refuseUsed(TypeDescriptor type, DdlSession session) {
-        refuseStored(type, session);
+        EmbeddedTypes.refuseStored(type, session);
         Schema schema = session.changes().known();
-        Dependencies.Target target = new Dependencies.Target(type.oid(), 0);
-        if (!ViewDependencies.readersOf(type.oid(), 0, schema).isEmpty()
-                || !ExpressionUse.of(target, schema, session).isEmpty()) {
+        if (schema.referrersOf(type).stream().anyMatch(user -> isUsedInSql(type, user, schema))) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "cannot alter type \""
@@ -202,111 +194,17 @@ public final class TypeAlterations {
         }
     }
 
-    static void refuseStored(TypeDescriptor type, DdlSession session) {
-        for (TableDescriptor table : session.changes().known().tables()) {
-            for (ColumnDescriptor column : table.columns()) {
-                if (!substituted(column.type(), type.type(), SqlType.RECORD)
-                        .equals(column.type())) {
-                    throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "cannot alter type \""
-                                    + type.name()
-                                    + "\" because column \""
-                                    + table.name()
-                                    + "."
-                                    + column.name()
-                                    + "\" uses it");
-                }
-            }
-        }
-    }
-
-    /// Puts a type, and everything that is of it, in the place of the one with the same oid.
-    private static void replace(TypeDescriptor changed, DdlSession session) {
-        updateUsers(changed, session);
-        session.changes().put(changed);
-    }
-
-    /// Descriptors hold copies of the types that they use.
-    static void updateUsers(TypeDescriptor changed, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        SqlType type = changed.type();
-        List<TableDescriptor> users = new ArrayList<>();
-        for (TableDescriptor table : changes.known().tables()) {
-            boolean uses =
-                    table.columns().stream()
-                            .anyMatch(column ->
-                                    column.domain() == changed.oid()
-                                            || !substituted(column.type(), type, type)
-                                                    .equals(column.type()));
-            if (uses) {
-                users.add(table);
-            }
-        }
-        changes.takeOver(users);
-        if (changed instanceof TypeDescriptor.DomainType) {
-            return;
-        }
-        for (TableDescriptor user : users) {
-            TableDescriptor table = TableChanges.current(changes, user);
-            List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-            columns.replaceAll(column -> column.withType(substituted(column.type(), type, type)));
-            changes.put(table.withColumns(columns, table.nextColumnId()));
-        }
-        for (ViewDescriptor view : List.copyOf(changes.known().views())) {
-            List<ViewColumn> columns = new ArrayList<>(view.columns());
-            columns.replaceAll(column ->
-                    new ViewColumn(
-                            column.name(),
-                            substituted(column.type(), type, type),
-                            column.updatable(),
-                            column.collation()));
-            if (!columns.equals(view.columns())) {
-                changes.put(view.withColumns(columns));
-            }
-        }
-        for (TypeDescriptor other : List.copyOf(changes.known().types())) {
-            if (other instanceof TypeDescriptor.DomainType domain
-                    && !substituted(domain.type(), type, type).equals(domain.type())) {
-                changes.put(domain.withBase(substituted(domain.type(), type, type)));
-            }
-            if (other instanceof CompositeType composite && other.oid() != changed.oid()) {
-                List<SqlType.Field> fields = fieldsWith(composite.fields(), type, type);
-                if (!fields.equals(composite.fields())) {
-                    changes.put(composite.withFields(fields, composite.nextNumber()));
-                }
-            }
-        }
-    }
-
-    /// A type with another one in the place of `part`, be it the type itself, its elements or a field's.
-    private static SqlType substituted(SqlType type, SqlType part, SqlType replacement) {
-        if (type.sameTypeAs(part)) {
-            return replacement.withTypmod(type.typmod());
-        }
-        SqlType element = type.element();
-        if (element != null && element.oid() >= FIRST_USER_OID) {
-            SqlType changed = substituted(element, part, replacement);
-            SqlType array = changed.equals(element) ? null : SqlType.arrayOf(changed);
-            return array == null ? type : array;
-        }
-        return !type.hasKnownFields()
-                ? type
-                : SqlType.compositeOf(
-                        type.oid(),
-                        type.name(),
-                        type.arrayOid(),
-                        fieldsWith(type.fields(), part, replacement));
-    }
-
-    private static List<SqlType.Field> fieldsWith(
-            List<SqlType.Field> fields, SqlType part, SqlType replacement) {
-        return fields.stream()
-                .map(field ->
-                        new SqlType.Field(
-                                field.number(),
-                                field.name(),
-                                substituted(field.type(), part, replacement)))
-                .toList();
+    private static boolean isUsedInSql(TypeDescriptor type, CatalogObject user, Schema schema) {
+        List<Target> targets =
+                user.references().stream()
+                        .filter(each ->
+                                user instanceof ViewDescriptor
+                                        || each.from().classOid() == Reference.RULE
+                                        || each.target() instanceof Reference.Sql)
+                        .filter(each -> each.type() == Reference.Type.NORMAL)
+                        .map(Reference::target)
+                        .toList();
+        return !(user instanceof RoutineDescriptor)
+                && Uses.of(targets, schema).contains(new Use(type.oid(), 0));
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -19,7 +20,6 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.session.state.SessionScope;
-import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeNames;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class BodyTypes {
         }
         SqlType type =
                 relation instanceof TableDescriptor
-                        ? BoundSql.type((int) relation.oid(), schema)
+                        ? RoutineTypes.of(relation.oid(), schema)
                         : SqlType.RECORD;
         return new BodyType(type, 0, List.copyOf(fields));
     }

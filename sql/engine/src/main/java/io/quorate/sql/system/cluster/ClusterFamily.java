@@ -114,7 +114,7 @@ public final class ClusterFamily {
             rows.row()
                     .set("oid", extension.oid())
                     .set("extname", extension.name())
-                    .set("extowner", Oids.SUPERUSER)
+                    .set("extowner", extension.ownerIn(schema))
                     .set("extnamespace", extension.namespace())
                     .set("extrelocatable", available != AvailableExtension.PLPGSQL)
                     .set("extversion", available.version());

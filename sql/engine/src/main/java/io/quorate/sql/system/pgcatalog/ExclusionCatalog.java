@@ -2,11 +2,12 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.builtin.InstalledClasses;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.exclusion.GistClass;
 import io.quorate.sql.function.resolve.Operators;
+import io.quorate.sql.inverted.opclass.GistClass;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.SqlArray;
@@ -72,6 +73,6 @@ final class ExclusionCatalog {
     }
 
     private static List<GistClass> installed(Schema schema) {
-        return GistClass.ALL.stream().filter(each -> each.isInstalled(schema)).toList();
+        return GistClass.ALL.stream().filter(each -> InstalledClasses.has(each, schema)).toList();
     }
 }

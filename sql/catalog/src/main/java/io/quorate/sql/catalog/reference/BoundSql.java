@@ -1,15 +1,10 @@
-package io.quorate.sql.stored;
+package io.quorate.sql.catalog.reference;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.AvailableExtension;
-import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.RoutineTypes;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
@@ -30,16 +25,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The syntax of bound SQL: names and calls in a reserved schema, listed in
 /// `docs/internals/storage-format.md`.
 public final class BoundSql {
-    static final String SCHEMA = "pg_bound";
+    public static final String SCHEMA = "pg_bound";
     private static final Pattern ID = Pattern.compile("\\d{1,9}");
     private static final Pattern FIELD = Pattern.compile(SCHEMA + ":(\\d{1,9}):(\\d{1,9})");
 
     private static final Pattern COLUMN = Pattern.compile(SCHEMA + ":(\\d{1,9})");
+
+    /// Qualifies the oid of a user's collation.
+    private static final List<String> COLLATIONS = List.of(SCHEMA, "collations");
 
     private BoundSql() {}
 
@@ -55,7 +54,7 @@ public final class BoundSql {
     }
 
     /// What stands for the name after ON CONSTRAINT.
-    static Name constraintName(long indexOid) {
+    public static Name constraintName(long indexOid) {
         return new Name(SCHEMA + ":" + indexOid, 0);
     }
 
@@ -73,7 +72,7 @@ public final class BoundSql {
     ///
     /// @param data a string itself; for other types the row encoding in hexadecimal
     public record Value(int typeOid, int typmod, String data) implements Form {
-        static Value of(SqlType type, Object value) {
+        public static Value of(SqlType type, Object value) {
             if (type.kind().isString()) {
                 return new Value(type.oid(), type.typmod(), (String) value);
             }
@@ -85,14 +84,10 @@ public final class BoundSql {
                     HexFormat.of().formatHex(out.toSlice().toByteArray()));
         }
 
-        public Expr.Constant decode(Schema schema) {
-            SqlType type = type(typeOid, schema).withTypmod(typmod);
-            return new Expr.Constant(
-                    type.kind().isString()
-                            ? data
-                            : ValueEncoding.decode(
-                                    type, ByteSlice.wrap(HexFormat.of().parseHex(data))),
-                    type);
+        public Object decode(SqlType type) {
+            return type.kind().isString()
+                    ? data
+                    : ValueEncoding.decode(type, ByteSlice.wrap(HexFormat.of().parseHex(data)));
         }
     }
 
@@ -101,9 +96,9 @@ public final class BoundSql {
     /// @param fields by attribute number
     public record CompositeRow(int typeOid, Map<Integer, Expression> fields) implements Form {
         /// With one element for each attribute that the type has now.
-        public Compound.Row row(Schema schema) {
+        public Compound.Row row(SqlType type) {
             List<Expression> elements = new ArrayList<>();
-            for (SqlType.Field field : type(typeOid, schema).fields()) {
+            for (SqlType.Field field : type.fields()) {
                 elements.add(fields.getOrDefault(field.number(), new Expression.NullLiteral(0)));
             }
             return new Compound.Row(elements, true, 0);
@@ -133,12 +128,11 @@ public final class BoundSql {
                     : null;
         }
 
-        String text() {
+        public String text() {
             return SCHEMA + ":" + typeOid + ":" + number;
         }
 
-        public String currentName(Schema schema) {
-            SqlType type = type(typeOid, schema);
+        public String nameIn(SqlType type) {
             for (SqlType.Field field : type.fields()) {
                 if (field.number() == number) {
                     return field.name();
@@ -187,7 +181,7 @@ public final class BoundSql {
         };
     }
 
-    static Expression write(Form form) {
+    public static Expression write(Form form) {
         return switch (form) {
             case Value value ->
                     call(
@@ -221,7 +215,7 @@ public final class BoundSql {
     }
 
     /// The name for a type's oid, or for an index into the range table.
-    static QualifiedName name(long id) {
+    public static QualifiedName name(long id) {
         return new QualifiedName(List.of(SCHEMA, Long.toString(id)), 0);
     }
 
@@ -233,21 +227,29 @@ public final class BoundSql {
     }
 
     /// The name of an extension's operator. It holds the name of the extension, since its schema may be renamed.
-    static OperatorName operator(AvailableExtension extension, String symbol) {
-        return new OperatorName(List.of(SCHEMA, extension.sqlName()), symbol, 0);
+    public static OperatorName operator(String extension, String symbol) {
+        return new OperatorName(List.of(SCHEMA, extension), symbol, 0);
     }
 
-    /// The inverse of [#operator]; null for an ordinary name.
-    public static DatabaseDescriptor.@Nullable Extension extensionOf(
-            OperatorName name, Schema schema) {
+    /// The extension in an [#operator]; null for an ordinary name.
+    public static @Nullable String extensionOf(OperatorName name) {
         return name.schema().size() == 2 && name.schema().getFirst().equals(SCHEMA)
-                ? schema.database().extension(name.schema().getLast())
+                ? name.schema().getLast()
                 : null;
     }
 
-    /// A built-in type, a user's type or a relation's row type; 42704 if it was dropped.
-    public static SqlType type(int oid, Schema schema) {
-        return RoutineTypes.of(oid, schema);
+    public static QualifiedName collationName(long oid) {
+        return new QualifiedName(
+                Stream.concat(COLLATIONS.stream(), Stream.of(Long.toString(oid))).toList(), 0);
+    }
+
+    /// The inverse of [#collationName]; -1 for any other node.
+    public static long collationOid(Node node) {
+        return node instanceof QualifiedName name
+                        && name.qualifier().equals(COLLATIONS)
+                        && name.last().matches("\\d{1,9}")
+                ? Long.parseLong(name.last())
+                : -1;
     }
 
     private static boolean isReserved(QualifiedName name) {

@@ -1,49 +1,28 @@
-package io.quorate.sql.ddl.schema;
+package io.quorate.sql.ddl.legacy;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
-import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
-import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.stored.Sources;
-import io.quorate.sql.type.SqlType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Finds and updates the views and materialized views that depend on an object.
-public final class ViewDependencies {
-    private ViewDependencies() {}
-
-    /// @param column the number of a column or attribute; 0 for the object itself
-    public static List<Derived> readersOf(long oid, int column, Schema schema) {
-        Dependencies.Target target = new Dependencies.Target(oid, column);
-        return Derived.of(schema.mentioning(oid, Relation.class).stream()).stream()
-                .filter(view ->
-                        hasColumnOf(view, target)
-                                || Dependencies.include(view.query(), target, schema))
-                .toList();
-    }
-
-    private static boolean hasColumnOf(Derived view, Dependencies.Target type) {
-        for (RelationColumn column : view.relation().columns()) {
-            SqlType element = column.type().element();
-            if (type.column() == 0
-                    && type.oid() == (element == null ? column.type() : element).oid()) {
-                return true;
-            }
-        }
-        return false;
-    }
+/// Points stored queries at the successor of a relation that moves into or out of shared storage.
+public final class QueryRedirection {
+    private QueryRedirection() {}
 
     /// Makes the views, policies and bound bodies that read a relation read its successor, whose columns have the same names. Attaching
     /// and detaching partitions changes oids and column numbers.
@@ -51,8 +30,10 @@ public final class ViewDependencies {
         SchemaTransaction changes = session.changes();
         redirectPolicies(from, to, changes);
         for (RoutineDescriptor routine :
-                changes.known().mentioning(from.oid(), RoutineDescriptor.class)) {
-            if (routine.body() instanceof RoutineDescriptor.Standard body && body.isBound()) {
+                changes.known().referrersOf(holderOf(from), RoutineDescriptor.class)) {
+            if (routine.body() instanceof RoutineDescriptor.Standard body
+                    && body.isBound()
+                    && body.uses().stream().anyMatch(use -> use.object() == from.oid())) {
                 List<StoredQuery> statements =
                         body.statements().stream()
                                 .map(each -> Sources.redirected(each, from, to))
@@ -60,12 +41,15 @@ public final class ViewDependencies {
                 long owner = from instanceof TablePart part ? part.table().oid() : from.oid();
                 changes.put(
                         routine.withBody(
-                                Dependencies.withStatements(
-                                        body, statements, owner, changes.known())));
+                                Uses.withStatements(body, statements, owner, changes.known())));
             }
         }
-        for (Derived reader : readersOf(from.oid(), 0, changes.known())) {
+        for (Derived reader :
+                Derived.of(changes.known().referrersOf(holderOf(from), Relation.class).stream())) {
             StoredQuery query = Sources.redirected(reader.query(), from, to);
+            if (query.equals(reader.query())) {
+                continue;
+            }
             if (reader.relation() instanceof ViewDescriptor view) {
                 changes.put(view.withQuery(query));
             } else if (reader.relation() instanceof TableDescriptor table
@@ -80,7 +64,7 @@ public final class ViewDependencies {
 
     private static void redirectPolicies(Relation from, Relation to, SchemaTransaction changes) {
         for (TableDescriptor found :
-                changes.known().mentioning(from.oid(), TableDescriptor.class)) {
+                changes.known().referrersOf(holderOf(from), TableDescriptor.class)) {
             RowSecurity security = found.rowSecurity();
             for (PolicyDescriptor policy : found.rowSecurity().policies()) {
                 security =
@@ -107,5 +91,9 @@ public final class ViewDependencies {
                 redirect(part, successor, session);
             }
         }
+    }
+
+    private static CatalogObject holderOf(Relation relation) {
+        return relation instanceof TablePart part ? part.table() : (CatalogObject) relation;
     }
 }

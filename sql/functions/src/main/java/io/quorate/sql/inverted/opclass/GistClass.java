@@ -1,7 +1,5 @@
-package io.quorate.sql.exclusion;
+package io.quorate.sql.inverted.opclass;
 
-import io.quorate.sql.catalog.AvailableExtension;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -55,10 +53,5 @@ public record GistClass(int oid, int family, String name, int inputType) {
 
     public boolean isOfExtension() {
         return oid >= FIRST_EXTENSION_OID;
-    }
-
-    public boolean isInstalled(Schema schema) {
-        return !isOfExtension()
-                || schema.database().extension(AvailableExtension.BTREE_GIST.sqlName()) != null;
     }
 }
