@@ -10,6 +10,7 @@ import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.env.usage.ResourceUse;
 import io.quorate.common.metrics.Metrics;
+import io.quorate.region.internal.RegionCall;
 import java.util.function.Supplier;
 
 /// A simulated machine whose outgoing calls a lab can watch and disturb.
@@ -30,10 +31,11 @@ record TappedEnv(Env machine, Supplier<Tap> tap) implements Env, Network {
     @Override
     public <Q, R> CallResult<R> call(
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
-        if (tap.get().sends(node(), to, request)) {
+        Object shown = request instanceof RegionCall call ? call.request() : request;
+        if (tap.get().sends(node(), to, shown)) {
             CallResult<R> result = machine.network().call(to, service, request, timeoutNanos);
             if (!(result instanceof CallResult.Answered<R>(R reply))
-                    || tap.get().passes(node(), to, request, reply)) {
+                    || tap.get().passes(node(), to, shown, reply)) {
                 return result;
             }
         }

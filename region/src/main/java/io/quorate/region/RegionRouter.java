@@ -24,6 +24,9 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.internal.RegionCall;
+import io.quorate.region.internal.RegionCallCodec;
+import io.quorate.region.internal.RegionCaller;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionFinder;
 import io.quorate.region.route.RegionServices;
@@ -42,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What it knows of borders and leaders is soft state: stores correct it when it is wrong. A region
 /// led from this node is called directly, on the caller's thread.
-public final class RegionRouter implements RegionClient {
+public final class RegionRouter implements RegionClient, RegionCaller {
     /// How long one try may take, waiting for locks aside. Shorter than a client's patience, so that a
     /// try at a node that died leaves time for another one.
     private static final long TRY_NANOS = 2_000_000_000L;
@@ -98,6 +101,12 @@ public final class RegionRouter implements RegionClient {
     @Override
     public SendResult send(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        return call(key, timeoutNanos, request.andThen(RegionCallCodec::fromReleased));
+    }
+
+    @Override
+    public SendResult call(
+            ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> request) {
         if (Cancellation.isWanted()) {
             return new SendResult.Unavailable("it was cancelled");
         }
@@ -220,7 +229,7 @@ public final class RegionRouter implements RegionClient {
     /// One request until it is answered or its time is up.
     private final class Sending {
         private final ByteSlice key;
-        private final Function<RegionHeader, RegionRequest> request;
+        private final Function<RegionHeader, RegionCall> request;
         private final Retries retries;
 
         /// A try may have done what it asked, and nobody told.
@@ -234,7 +243,7 @@ public final class RegionRouter implements RegionClient {
 
         private String why = "no node knows the region";
 
-        Sending(ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        Sending(ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> request) {
             this.key = key;
             this.request = request;
             retries = new Retries(env, timeoutNanos);
@@ -330,7 +339,8 @@ public final class RegionRouter implements RegionClient {
 
         private CallResult<RegionReply> call(NodeId target, RegionLocation route) {
             RegionDescriptor region = route.region();
-            RegionRequest toSend = request.apply(new RegionHeader(region.id(), region.epoch()));
+            RegionCall call = request.apply(new RegionHeader(region.id(), region.epoch()));
+            RegionRequest toSend = call.request();
             bringsData =
                     toSend instanceof RegionRequest.Prewrite
                             || toSend instanceof RegionRequest.Ingest
@@ -340,13 +350,13 @@ public final class RegionRouter implements RegionClient {
                     toSend instanceof RegionRequest.Prewrite prewrite && prewrite.computesCommit();
             long tryNanos = Math.min(retries.leftNanos(), TRY_NANOS);
             if (local != null && target.equals(env.node())) {
-                return new CallResult.Answered<>(local.handle(toSend, tryNanos));
+                return new CallResult.Answered<>(local.execute(call, tryNanos));
             }
             long waitNanos =
                     toSend instanceof RegionRequest.PessimisticLock lock
                             ? Math.max(0, lock.waitMillis()) * NANOS_PER_MILLI
                             : 0;
-            return env.network().call(target, RegionServices.REGION, toSend, tryNanos + waitNanos);
+            return env.network().call(target, RegionServices.REGION, call, tryNanos + waitNanos);
         }
 
         /// A replica could not help, another one may: at once, unless all were asked since the last pause.

@@ -36,7 +36,8 @@ import io.quorate.region.closed.ClosedRecorder;
 import io.quorate.region.closed.QuietRegions;
 import io.quorate.region.closed.TimestampCloser;
 import io.quorate.region.codec.ReadIndexRequest;
-import io.quorate.region.internal.FreshCommit;
+import io.quorate.region.internal.RegionCall;
+import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.region.internal.maintenance.MaintenanceRequest;
 import io.quorate.region.maintenance.BackgroundChecks;
 import io.quorate.region.maintenance.StoreMaintenance;
@@ -219,7 +220,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         reclaimLoop.start();
         monitor.start();
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
-        env.network().serve(RegionServices.REGION, (_, request) -> handle(request));
+        env.network()
+                .serve(
+                        RegionServices.REGION,
+                        (_, call) -> execute(call, options.requestTimeoutNanos()));
         env.network().serve(RegionServices.LOCATE, (_, range) -> locate(range));
         env.network().serve(RegionServices.READ_INDEX, (_, request) -> readIndex(request));
         QuietRegions quiet = new QuietRegions(context, replicas);
@@ -339,8 +343,13 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         return handle(request, options.requestTimeoutNanos());
     }
 
-    @Override
     public RegionReply handle(RegionRequest request, long timeoutNanos) {
+        return execute(RegionCallCodec.fromReleased(request), timeoutNanos);
+    }
+
+    @Override
+    public RegionReply execute(RegionCall call, long timeoutNanos) {
+        RegionRequest request = call.request();
         if (closed) {
             return new RegionError.ServerBusy("the store is closing");
         }
@@ -365,10 +374,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 return new RegionError.ServerBusy("writes are slowed down for compaction");
             }
         }
-        RegionRequest complete = request;
-        if (FreshCommit.isWanted(request)) {
+        RegionCall complete = call;
+        if (call.drawsTimestamp()) {
             try {
-                complete = FreshCommit.with((RegionRequest.Prewrite) request, oracle.next());
+                complete = call.withDrawn(oracle.next());
             } catch (QuorateException unreachable) {
                 return new RegionError.ServerBusy(unreachable.message());
             }

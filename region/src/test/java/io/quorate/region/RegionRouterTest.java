@@ -19,6 +19,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.RegionCall;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
@@ -111,7 +112,7 @@ class RegionRouterTest {
     /// One region, with a reply for each try.
     private record Replying(Iterator<RegionReply> replies) implements LocalRegions {
         @Override
-        public RegionReply handle(RegionRequest request, long timeoutNanos) {
+        public RegionReply execute(RegionCall call, long timeoutNanos) {
             return replies.next();
         }
 

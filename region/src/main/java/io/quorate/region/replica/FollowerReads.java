@@ -34,7 +34,9 @@ record FollowerReads(
                         new KeyRange(
                                 Collections.min(get.keys()),
                                 Collections.max(get.keys()).successor());
-                yield catchUp(header, keys, get.read(), deadline) ? reads.get(get, deadline) : null;
+                yield catchUp(header, keys, get.read(), deadline)
+                        ? reads.get(get, get.read(), deadline)
+                        : null;
             }
             case RegionRequest.Scan scan ->
                     catchUp(header, scan.range(), scan.read(), deadline)

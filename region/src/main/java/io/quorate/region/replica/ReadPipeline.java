@@ -119,8 +119,9 @@ final class ReadPipeline {
         return routing.staleEpoch(header) == null ? index : 0;
     }
 
-    RegionReply get(RegionRequest.Get request, Deadline deadline) {
-        return outwaitingCommits(() -> getOnce(request, deadline), deadline);
+    /// @param visible versions up to this timestamp are read; later commits lie after the request's own timestamp
+    RegionReply get(RegionRequest.Get request, Timestamp visible, Deadline deadline) {
+        return outwaitingCommits(() -> getOnce(request, visible, deadline), deadline);
     }
 
     /// An async commit cannot be pushed, and to learn its outcome takes a request to each of its regions. Its
@@ -147,12 +148,13 @@ final class ReadPipeline {
         return reply;
     }
 
-    private RegionReply getOnce(RegionRequest.Get request, Deadline deadline) {
-        ReadView view = view(request.read(), request.resolved(), request.committed());
+    private RegionReply getOnce(RegionRequest.Get request, Timestamp visible, Deadline deadline) {
+        ReadView view = view(visible, request.resolved(), request.committed());
         CachedRows.Reader cached = machine.cache().rows().reader();
         return readVersions(
                 request.header(),
                 request.read(),
+                visible,
                 () -> guard.obstacle(request.keys(), request.read()),
                 deadline,
                 snapshot -> {
@@ -424,6 +426,16 @@ final class ReadPipeline {
             Supplier<ReadGuard.@Nullable Publication> obstacle,
             Deadline deadline,
             Function<EngineSnapshot, RegionReply> answer) {
+        return readVersions(header, read, read, obstacle, deadline, answer);
+    }
+
+    private RegionReply readVersions(
+            RegionHeader header,
+            Timestamp read,
+            Timestamp visible,
+            Supplier<ReadGuard.@Nullable Publication> obstacle,
+            Deadline deadline,
+            Function<EngineSnapshot, RegionReply> answer) {
         return read(
                 header,
                 context.faults().raised(read, RegionFaults.Rule.LEADER_READ_RAISES_NEWEST_READ),
@@ -431,7 +443,7 @@ final class ReadPipeline {
                 deadline,
                 snapshot -> {
                     Timestamp collected = machine.retention().collected();
-                    return read.isBefore(collected)
+                    return visible.isBefore(collected)
                             ? new RegionError.Forgotten(collected)
                             : answer.apply(snapshot);
                 });

@@ -33,6 +33,7 @@ import io.quorate.region.command.ResolveLockCommand;
 import io.quorate.region.command.RollbackCommand;
 import io.quorate.region.command.TxnHeartbeatCommand;
 import io.quorate.region.command.WriteCommand;
+import io.quorate.region.internal.RegionCall;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.HeldLocks;
@@ -277,17 +278,17 @@ public final class RegionReplica {
     }
 
     /// @param timeoutNanos for latches, quorum and disk; waits for locks are not counted
-    public RegionReply handle(RegionRequest request, long timeoutNanos) {
+    public RegionReply handle(RegionCall call, long timeoutNanos) {
         Opened open = opened;
         if (open == null) {
             return new RegionError.ServerBusy("the region is being opened or closed");
         }
         if (isLeading()) {
-            load.count(request);
+            load.count(call.request());
             context.requests().mark(groupId);
         }
         try {
-            return answer(open, request, timeoutNanos);
+            return answer(open, call, timeoutNanos);
         } catch (QuorateException error) {
             if (error.code() != ErrorCode.QUERY_CANCELED) {
                 throw error;
@@ -334,10 +335,12 @@ public final class RegionReplica {
         context.changes().mark(groupId);
     }
 
-    private RegionReply answer(Opened open, RegionRequest request, long timeoutNanos) {
+    private RegionReply answer(Opened open, RegionCall call, long timeoutNanos) {
+        RegionRequest request = call.request();
         Deadline deadline = Deadline.in(context.env(), timeoutNanos);
         return switch (request) {
-            case RegionRequest.Get get -> open.reads.get(get, deadline);
+            case RegionRequest.Get get ->
+                    open.reads.get(get, call.readsNewest() ? Timestamp.MAX : get.read(), deadline);
             case RegionRequest.Scan scan -> open.reads.scan(scan, deadline);
             case RegionRequest.ScanEach scan -> open.reads.scanEach(scan, deadline);
             case RegionRequest.RunProgram run -> open.reads.runProgram(run, deadline);

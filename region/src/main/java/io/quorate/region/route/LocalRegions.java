@@ -7,6 +7,7 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.internal.RegionCall;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The regions of the router's own node, which it calls without the network in between.
 public interface LocalRegions {
     /// As [io.quorate.region.api.RegionService#handle], giving up after about `timeoutNanos`.
-    RegionReply handle(RegionRequest request, long timeoutNanos);
+    RegionReply execute(RegionCall call, long timeoutNanos);
 
     /// The replicas here whose regions meet `range`, in key order.
     List<RegionLocation> locate(KeyRange range);

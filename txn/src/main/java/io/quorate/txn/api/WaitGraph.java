@@ -77,7 +77,6 @@ public interface WaitGraph {
         /// The waiter has to give up.
         ///
         /// @param cycle begins with the waiter; each waits for the next
-        @Tag(2)
         record Deadlock(List<Waiter> cycle) implements Verdict {}
     }
 

@@ -17,6 +17,8 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.internal.RegionCall;
+import io.quorate.region.internal.RegionCaller;
 import io.quorate.tso.internal.MajorityHint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,10 +43,12 @@ public final class RegionCalls {
 
     private final Env env;
     private final RegionClient client;
+    private final RegionCaller caller;
 
     public RegionCalls(Env env, RegionClient client) {
         this.env = env;
         this.client = client;
+        caller = RegionCaller.of(client);
     }
 
     public Env env() {
@@ -54,8 +58,13 @@ public final class RegionCalls {
     /// Sends one request to the region that holds `key`.
     public SendResult send(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        return call(key, timeoutNanos, header -> RegionCall.of(request.apply(header)));
+    }
+
+    public SendResult call(
+            ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> call) {
         Check.that(timeoutNanos > 0, "a request gets some time");
-        return client.send(key, timeoutNanos, request);
+        return caller.call(key, timeoutNanos, call);
     }
 
     /// See [RegionClient#readNearby].

@@ -11,7 +11,7 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.internal.FreshCommit;
+import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.call.RegionCalls;
@@ -106,30 +106,29 @@ final class Prewriter {
                 listsSecondaries
                         ? plan.keys().stream().filter(key -> !key.equals(plan.primary())).toList()
                         : List.of();
-        Timestamp forUpdate =
-                plan.regionDraws() && (onePhase || listsSecondaries)
-                        ? FreshCommit.after(plan.forUpdate())
-                        : plan.forUpdate();
+        boolean drawsTimestamp = plan.regionDraws() && (onePhase || listsSecondaries);
         Timestamp maxCommit = plan.limit().latest();
         long waitMillis = waiting.takeMillis();
         List<Mutation> withFloors = mutations.stream().map(this::withFloor).toList();
         SendResult sent =
-                calls.send(
+                calls.call(
                         mutations.getFirst().key(),
                         RegionCalls.TIMEOUT_NANOS + waitMillis * NANOS_PER_MILLI,
                         header ->
-                                new RegionRequest.Prewrite(
-                                        header,
-                                        withFloors,
-                                        plan.primary(),
-                                        plan.start(),
-                                        forUpdate,
-                                        plan.age().millis() + KeepAlive.FIRST_TTL_MILLIS,
-                                        onePhase,
-                                        maxCommit,
-                                        protocol,
-                                        secondaries,
-                                        waitMillis));
+                                RegionCall.prewrite(
+                                        new RegionRequest.Prewrite(
+                                                header,
+                                                withFloors,
+                                                plan.primary(),
+                                                plan.start(),
+                                                plan.forUpdate(),
+                                                plan.age().millis() + KeepAlive.FIRST_TTL_MILLIS,
+                                                onePhase,
+                                                maxCommit,
+                                                protocol,
+                                                secondaries,
+                                                waitMillis),
+                                        drawsTimestamp));
         return switch (sent) {
             case SendResult.Answered(Answer answer) ->
                     judge(RegionCalls.as(RegionReply.Prewritten.class, answer), mutations, waiting);

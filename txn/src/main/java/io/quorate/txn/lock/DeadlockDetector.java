@@ -46,7 +46,7 @@ final class DeadlockDetector {
                             ? Long.compare(one.began, other.began)
                             : Long.signum(one.expiresNanos - other.expiresNanos);
 
-    private final Map<Waiter, Wait> waits = new HashMap<>();
+    private final Map<Contender, Wait> waits = new HashMap<>();
     private final NavigableSet<Wait> byExpiry = new TreeSet<>(FIRST_TO_EXPIRE);
     private final Map<Integer, Wait> bySession = new HashMap<>();
     private final Map<Timestamp, Wait> byTransaction = new HashMap<>();
@@ -57,6 +57,7 @@ final class DeadlockDetector {
     private long steps;
 
     private static final class Wait {
+        final Contender contender;
         final Waiter waiter;
         final long began;
 
@@ -69,13 +70,14 @@ final class DeadlockDetector {
         /// True for every member of a cycle.
         boolean mayBeInCycle;
 
-        Wait(Waiter waiter, long began) {
-            this.waiter = waiter;
+        Wait(Contender contender, long began) {
+            this.contender = contender;
+            waiter = contender.waiter();
             this.began = began;
         }
 
         Timestamp start() {
-            return waiter.transactions().isEmpty()
+            return contender.yields() || waiter.transactions().isEmpty()
                     ? Timestamp.MAX
                     : waiter.transactions().getFirst();
         }
@@ -92,7 +94,7 @@ final class DeadlockDetector {
     }
 
     /// Replaces the edges of `waiter`.
-    Verdict register(Waiter waiter, List<Blocker> blockers, long nowNanos, long ttlNanos) {
+    Verdict register(Contender waiter, List<Blocker> blockers, long nowNanos, long ttlNanos) {
         Check.that(ttlNanos > 0, "an edge lives for some time");
         expire(nowNanos);
         Wait wait = waits.computeIfAbsent(waiter, _ -> new Wait(waiter, sequence + 1));
@@ -122,12 +124,12 @@ final class DeadlockDetector {
         return isConfirmed(throughQueue) ? new Verdict.Overtake() : new Verdict.KeepWaiting();
     }
 
-    void remove(Waiter waiter) {
+    void remove(Contender waiter) {
         Wait wait = waits.remove(waiter);
         if (wait != null) {
             byExpiry.remove(wait);
-            bySession.remove(waiter.session(), wait);
-            waiter.transactions().forEach(start -> byTransaction.remove(start, wait));
+            bySession.remove(wait.waiter.session(), wait);
+            wait.waiter.transactions().forEach(start -> byTransaction.remove(start, wait));
         }
     }
 
@@ -143,7 +145,7 @@ final class DeadlockDetector {
     private void expire(long nowNanos) {
         while (!byExpiry.isEmpty() && byExpiry.first().expiresNanos - nowNanos <= 0) {
             steps++;
-            remove(byExpiry.first().waiter);
+            remove(byExpiry.first().contender);
         }
     }
 

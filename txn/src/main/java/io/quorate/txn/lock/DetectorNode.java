@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A node's part in deadlock detection: it reports its waiters to the host, and is the host while it leads the
@@ -30,7 +29,7 @@ public final class DetectorNode implements WaitGraph {
     private final Env env;
     private final DetectorHost host;
     private final LongAdder steps;
-    private final Map<Timestamp, RowWait> rowWaits = new ConcurrentSkipListMap<>();
+    private final Map<Timestamp, Reported> rowWaits = new ConcurrentSkipListMap<>();
     private final ReentrantLock lock = new ReentrantLock();
 
     /// Guarded by `lock`.
@@ -39,6 +38,8 @@ public final class DetectorNode implements WaitGraph {
     private volatile Function<Timestamp, Waiter> waiterOf = Waiter::of;
 
     private volatile long recentUntilNanos;
+
+    private record Reported(Contender contender, List<Timestamp> holders) {}
 
     public DetectorNode(Env env, DetectorHost host) {
         recentUntilNanos = env.clock().nanos();
@@ -55,32 +56,20 @@ public final class DetectorNode implements WaitGraph {
     /// @param yields whether it counts as younger than every transaction
     List<Timestamp> waits(
             Timestamp transaction, boolean yields, List<Timestamp> holders, long ttlMillis) {
-        RowWait before = rowWaits.get(transaction);
-        Waiter waiter = before == null ? identify(transaction, yields) : before.waiter();
-        rowWaits.put(transaction, new RowWait(waiter, List.copyOf(holders)));
+        Reported before = rowWaits.get(transaction);
+        Contender contender =
+                before == null
+                        ? new Contender(waiterOf.apply(transaction), yields)
+                        : before.contender();
+        rowWaits.put(transaction, new Reported(contender, List.copyOf(holders)));
         List<Blocker> blockers = holders.stream().<Blocker>map(Blocker.RowHolder::new).toList();
-        if (waits(waiter, blockers, ttlMillis) instanceof Verdict.Deadlock(List<Waiter> cycle)) {
+        if (ask(new DetectorRequest.Waits(contender, blockers, ttlMillis))
+                instanceof Verdict.Deadlock(List<Waiter> cycle)) {
             rowWaits.remove(transaction);
             recentUntilNanos = env.clock().nanos() + RECENT_NANOS;
-            return cycle.stream()
-                    .flatMap(each ->
-                            each.transactions().stream()
-                                    .filter(start -> !start.equals(Timestamp.MAX))
-                                    .limit(1))
-                    .toList();
+            return cycle.stream().flatMap(each -> each.transactions().stream().limit(1)).toList();
         }
         return List.of();
-    }
-
-    /// A waiter's age is its first timestamp, so one that yields begins with the largest. Detectors of 0.2.0 understand that too.
-    private Waiter identify(Timestamp transaction, boolean yields) {
-        Waiter waiter = waiterOf.apply(transaction);
-        return yields
-                ? new Waiter(
-                        waiter.session(),
-                        Stream.concat(Stream.of(Timestamp.MAX), waiter.transactions().stream())
-                                .toList())
-                : waiter;
     }
 
     /// Reporting every short wait costs two calls, which only a workload with deadlocks gets back.
@@ -89,9 +78,9 @@ public final class DetectorNode implements WaitGraph {
     }
 
     void waitsNoMore(Timestamp transaction) {
-        RowWait ended = rowWaits.remove(transaction);
+        Reported ended = rowWaits.remove(transaction);
         if (ended != null) {
-            waitsNoMore(ended.waiter());
+            ask(new DetectorRequest.WaitsNoMore(ended.contender()));
         }
     }
 
@@ -102,17 +91,19 @@ public final class DetectorNode implements WaitGraph {
 
     @Override
     public Verdict waits(Waiter waiter, List<Blocker> blockers, long ttlMillis) {
-        return ask(new DetectorRequest.Waits(waiter, blockers, ttlMillis));
+        return ask(new DetectorRequest.Waits(Contender.of(waiter), blockers, ttlMillis));
     }
 
     @Override
     public void waitsNoMore(Waiter waiter) {
-        ask(new DetectorRequest.WaitsNoMore(waiter));
+        ask(new DetectorRequest.WaitsNoMore(Contender.of(waiter)));
     }
 
     @Override
     public List<RowWait> rowWaits() {
-        return List.copyOf(rowWaits.values());
+        return rowWaits.values().stream()
+                .map(each -> new RowWait(each.contender().waiter(), each.holders()))
+                .toList();
     }
 
     private Verdict ask(DetectorRequest request) {
@@ -134,10 +125,13 @@ public final class DetectorNode implements WaitGraph {
         long stepsBefore = detector.steps();
         try {
             return switch (request) {
-                case DetectorRequest.Waits(Waiter waiter, List<Blocker> blockers, long ttlMillis) ->
+                case DetectorRequest.Waits(
+                                Contender waiter,
+                                List<Blocker> blockers,
+                                long ttlMillis) ->
                         detector.register(
                                 waiter, blockers, env.clock().nanos(), ttlMillis * NANOS_PER_MILLI);
-                case DetectorRequest.WaitsNoMore(Waiter waiter) -> {
+                case DetectorRequest.WaitsNoMore(Contender waiter) -> {
                     detector.remove(waiter);
                     yield new Verdict.KeepWaiting();
                 }

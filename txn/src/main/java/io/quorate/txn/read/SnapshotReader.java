@@ -20,7 +20,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.internal.NewestRead;
+import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.call.Backoff;
@@ -115,17 +115,18 @@ public final class SnapshotReader {
             return null;
         }
         SendResult sent =
-                calls.send(
+                calls.call(
                         key,
                         RegionCalls.TIMEOUT_NANOS,
                         header ->
-                                new RegionRequest.Get(
-                                        header,
-                                        List.of(key),
-                                        Integer.MAX_VALUE,
-                                        NewestRead.after(seen),
-                                        List.of(),
-                                        List.of()));
+                                RegionCall.newest(
+                                        new RegionRequest.Get(
+                                                header,
+                                                List.of(key),
+                                                Integer.MAX_VALUE,
+                                                seen,
+                                                List.of(),
+                                                List.of())));
         return switch (sent) {
             case SendResult.Answered(Answer answer) ->
                     answer.error() == null

@@ -2,9 +2,11 @@ package io.quorate.txn.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.WaitGraph.Blocker;
 import io.quorate.txn.api.WaitGraph.Verdict;
@@ -57,7 +59,7 @@ class DeadlockDetectorTest {
     @Test
     void anEndedWaitClosesNoCycle() {
         waits(transaction(1), row(2));
-        detector.remove(transaction(1));
+        detector.remove(Contender.of(transaction(1)));
         assertThat(waits(transaction(2), row(1))).isEqualTo(WAIT);
     }
 
@@ -135,7 +137,7 @@ class DeadlockDetectorTest {
                 long waiter = random.nextLong(1, 12);
                 if (random.nextInt(4) == 0) {
                     edges.remove(waiter);
-                    detector.remove(transaction(waiter));
+                    detector.remove(Contender.of(transaction(waiter)));
                 } else {
                     edges.put(
                             waiter,
@@ -183,12 +185,24 @@ class DeadlockDetectorTest {
     void messagesAreReadAsTheyWereWritten() {
         Codec<DetectorRequest> requests = DetectorRequest.SERVICE.requests();
         List<Blocker> blockers = List.of(row(2), new Blocker.Holder(3), new Blocker.Queued(4));
-        assertRoundTrip(requests, new DetectorRequest.Waits(session(1, 1, 9), blockers, 1_500));
-        assertRoundTrip(requests, new DetectorRequest.WaitsNoMore(transaction(1)));
+        assertRoundTrip(
+                requests,
+                new DetectorRequest.Waits(Contender.of(session(1, 1, 9)), blockers, 1_500));
+        assertRoundTrip(requests, new DetectorRequest.WaitsNoMore(Contender.of(transaction(1))));
         for (Verdict verdict :
                 List.of(WAIT, new Verdict.Overtake(), deadlock(session(1), transaction(2)))) {
             assertRoundTrip(DetectorRequest.SERVICE.replies(), verdict);
         }
+    }
+
+    @Test
+    void aYieldingWaiterTravelsAsReleasedDetectorsExpect() {
+        Contender yielding = new Contender(session(1, 4), true);
+        ByteSlice released =
+                Codecs.encode(Codecs.of(Waiter.class), session(1, Timestamp.MAX.value(), 4));
+        assertThat(Codecs.encode(Contender.CODEC, yielding)).isEqualTo(released);
+        assertThat(Codecs.decode(Contender.CODEC, released)).isEqualTo(yielding);
+        assertThat(Codecs.decode(Contender.MEMBER, released)).isEqualTo(session(1, 4));
     }
 
     private static <T> void assertRoundTrip(Codec<T> codec, T message) {
@@ -200,7 +214,7 @@ class DeadlockDetectorTest {
     }
 
     private Verdict waits(Waiter waiter, Blocker... blockers) {
-        return detector.register(waiter, List.of(blockers), nowNanos, TTL_NANOS);
+        return detector.register(Contender.of(waiter), List.of(blockers), nowNanos, TTL_NANOS);
     }
 
     private static Verdict deadlock(Waiter... cycle) {

@@ -22,7 +22,7 @@ import io.quorate.region.api.RegionReply.Status;
 import io.quorate.region.api.RegionReply.Values;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.TxnStatus;
-import io.quorate.region.internal.NewestRead;
+import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.model.ModelKey.Lock;
 import java.util.ArrayList;
@@ -104,7 +104,10 @@ public final class ModelStore {
     }
 
     private Answer get(RegionRequest.Get get) {
-        maxRead = Timestamp.max(maxRead, NewestRead.fenceOf(get.read()));
+        Timestamp fence = ((RegionRequest.Get) RegionCallCodec.fromReleased(get).request()).read();
+        if (!fence.equals(Timestamp.MAX)) {
+            maxRead = Timestamp.max(maxRead, fence);
+        }
         List<@Nullable ByteSlice> values = new ArrayList<>();
         long bytes = 0;
         for (ByteSlice key : get.keys()) {

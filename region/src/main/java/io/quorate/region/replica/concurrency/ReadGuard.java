@@ -3,7 +3,6 @@ package io.quorate.region.replica.concurrency;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.internal.NewestRead;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,13 +72,15 @@ public final class ReadGuard {
         }
 
         private boolean mayHideFrom(Timestamp read) {
-            return commit == 0 || commit <= NewestRead.fenceOf(read).value();
+            return commit == 0 || commit <= read.value();
         }
     }
 
-    /// Someone reads at this timestamp, which may be a [NewestRead].
+    /// Someone reads at this timestamp. [Timestamp#MAX] sets no bound on commits.
     public void read(Timestamp timestamp) {
-        newestRead.accumulateAndGet(NewestRead.fenceOf(timestamp).value(), Math::max);
+        if (!timestamp.equals(Timestamp.MAX)) {
+            newestRead.accumulateAndGet(timestamp.value(), Math::max);
+        }
     }
 
     public Timestamp newestRead() {

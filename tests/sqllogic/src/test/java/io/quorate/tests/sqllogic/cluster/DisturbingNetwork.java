@@ -7,6 +7,7 @@ import io.quorate.common.env.Network.Topic;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.RegionCall;
 import java.util.Set;
 
 /// Shrinks the pages that a node asks regions for, and shows the keys of its requests to a [Reshaper].
@@ -18,7 +19,14 @@ record DisturbingNetwork(Network network, Reshaper reshaper, Set<String> served)
     @SuppressWarnings("unchecked")
     public <Q, R> CallResult<R> call(
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
-        Q sent = request instanceof RegionRequest original ? (Q) disturb(original) : request;
+        Q sent =
+                request instanceof RegionCall call
+                        ? (Q)
+                                new RegionCall(
+                                        disturb(call.request()),
+                                        call.readsNewest(),
+                                        call.drawsTimestamp())
+                        : request;
         return network.call(to, service, sent, timeoutNanos);
     }
 

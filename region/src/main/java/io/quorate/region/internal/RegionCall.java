@@ -1,0 +1,51 @@
+package io.quorate.region.internal;
+
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RegionRequest.Prewrite;
+import io.quorate.tso.api.Timestamp;
+
+/// A request to a region with the fields that the released [RegionRequest] records cannot gain. Routers, the network and
+/// stores pass this type. A new field is an `@Added` component here.
+///
+/// @param readsNewest a [RegionRequest.Get] returns the newest versions, whatever their timestamps. As after an ordinary
+///     read, no commit appears later at or below its `read`. Leases rely on this: their holder may commit only up to a
+///     timestamp, and its request may still be on the wire when the lease passes on
+/// @param drawsTimestamp the leader draws a fresh timestamp for a [Prewrite], and the commit lies after it
+public record RegionCall(RegionRequest request, boolean readsNewest, boolean drawsTimestamp) {
+
+    public static RegionCall of(RegionRequest request) {
+        return new RegionCall(request, false, false);
+    }
+
+    public static RegionCall newest(RegionRequest.Get get) {
+        return new RegionCall(get, true, false);
+    }
+
+    public static RegionCall prewrite(Prewrite prewrite, boolean drawsTimestamp) {
+        return new RegionCall(prewrite, false, drawsTimestamp);
+    }
+
+    /// The call as it would be if the prewrite's coordinator had drawn the timestamp.
+    public RegionCall withDrawn(Timestamp fresh) {
+        Prewrite prewrite = (Prewrite) request;
+        return new RegionCall(
+                withForUpdate(prewrite, Timestamp.max(fresh, prewrite.forUpdate())),
+                readsNewest,
+                false);
+    }
+
+    static Prewrite withForUpdate(Prewrite request, Timestamp forUpdate) {
+        return new Prewrite(
+                request.header(),
+                request.mutations(),
+                request.primary(),
+                request.start(),
+                forUpdate,
+                request.ttlMillis(),
+                request.onePhase(),
+                request.maxCommit(),
+                request.protocol(),
+                request.secondaries(),
+                request.waitMillis());
+    }
+}
