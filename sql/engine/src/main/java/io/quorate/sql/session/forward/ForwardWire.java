@@ -74,7 +74,7 @@ public final class ForwardWire {
 
     private static void putCustomRuns(CustomRuns runs, ByteWriter out) {
         out.putVarLong(runs.count());
-        if (runs.count() > 0) {
+        if (runs.count() != 0) {
             out.putLong(Double.doubleToLongBits(runs.cost()));
         }
     }
