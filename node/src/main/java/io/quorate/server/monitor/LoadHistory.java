@@ -1,7 +1,7 @@
 package io.quorate.server.monitor;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
@@ -10,7 +10,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Samples this node's statements once a second, keeps five minutes of samples, and serves them to other nodes.
@@ -46,31 +45,7 @@ final class LoadHistory {
 
     /// Asks the nodes at once. Those that do not answer within a second are left out.
     Map<NodeId, NodeLoad> of(List<NodeId> nodes, int count) {
-        Map<NodeId, Promise<CallResult<NodeLoad>>> calls = new TreeMap<>();
-        for (NodeId node : nodes) {
-            Promise<CallResult<NodeLoad>> call = new Promise<>();
-            calls.put(node, call);
-            env.tasks()
-                    .start(
-                            "load-call",
-                            () ->
-                                    call.complete(
-                                            env.network()
-                                                    .call(
-                                                            node,
-                                                            NodeLoad.SERVICE,
-                                                            count,
-                                                            CALL_NANOS)));
-        }
-        long deadlineNanos = env.clock().nanos() + CALL_NANOS;
-        Map<NodeId, NodeLoad> loads = new TreeMap<>();
-        calls.forEach((node, call) -> {
-            if (call.await(env, deadlineNanos - env.clock().nanos())
-                    instanceof CallResult.Answered<NodeLoad>(NodeLoad load)) {
-                loads.put(node, load);
-            }
-        });
-        return loads;
+        return new Broadcast<>(env, NodeLoad.SERVICE, CALL_NANOS).ask(nodes, count);
     }
 
     void close() {

@@ -1,9 +1,8 @@
 package io.quorate.raftstore.founding;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Promise;
 import io.quorate.raftstore.founding.Answer.Agreed;
 import java.util.Collection;
 import java.util.Comparator;
@@ -148,33 +147,10 @@ public final class Founder {
 
     /// Asks them all at once and waits for all answers, or until the time is over. Learns from them.
     private SortedMap<NodeId, Answer> ask(Collection<NodeId> whom, Question question) {
-        TreeMap<NodeId, Promise<CallResult<Answer>>> asked = new TreeMap<>();
-        for (NodeId node : whom) {
-            Promise<CallResult<Answer>> promise = new Promise<>();
-            asked.put(node, promise);
-            if (node.equals(env.node())) {
-                promise.complete(new CallResult.Answered<>(archive.answer(question)));
-            } else {
-                env.tasks()
-                        .start(
-                                "founding-" + node,
-                                () ->
-                                        promise.complete(
-                                                env.network()
-                                                        .call(
-                                                                node,
-                                                                Question.SERVICE,
-                                                                question,
-                                                                ANSWER_NANOS)));
-            }
-        }
-        TreeMap<NodeId, Answer> answers = new TreeMap<>();
-        asked.forEach((node, promise) -> {
-            if (promise.await() instanceof CallResult.Answered<Answer>(Answer answer)) {
-                answers.put(node, answer);
-                learn(answer);
-            }
-        });
+        SortedMap<NodeId, Answer> answers =
+                new Broadcast<>(env, Question.SERVICE, ANSWER_NANOS, archive::answer)
+                        .ask(whom, question);
+        answers.values().forEach(this::learn);
         return answers;
     }
 

@@ -1,10 +1,9 @@
 package io.quorate.raftstore.placement;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Tasks;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -188,19 +186,6 @@ final class Coordinator {
     /// Calls the nodes in parallel and returns the answers that came within a round's time.
     private <Q, R> List<R> callAll(Network.Service<Q, R> service, SortedMap<NodeId, Q> requests) {
         long timeoutNanos = config.lookMillis() * NANOS_PER_MILLI;
-        ConcurrentSkipListMap<NodeId, R> answers = new ConcurrentSkipListMap<>();
-        List<Tasks.Task> calls = new ArrayList<>();
-        requests.forEach((node, request) -> {
-            Runnable call =
-                    () -> {
-                        if (env.network().call(node, service, request, timeoutNanos)
-                                instanceof CallResult.Answered<R>(R answer)) {
-                            answers.put(node, answer);
-                        }
-                    };
-            calls.add(env.tasks().start(service.name(), call));
-        });
-        calls.forEach(Tasks.Task::join);
-        return List.copyOf(answers.values());
+        return List.copyOf(new Broadcast<>(env, service, timeoutNanos).askEach(requests).values());
     }
 }

@@ -1,10 +1,8 @@
 package io.quorate.raftstore.placement;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Parallel;
-import io.quorate.common.env.Tasks;
 import io.quorate.common.event.Events;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.GroupId;
@@ -24,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -156,20 +153,11 @@ final class HealthWatch {
         answers.values().forEach(answer -> groups.addAll(answer.leaderless()));
         if (!groups.isEmpty()) {
             List<GroupId> doubted = List.copyOf(groups);
-            Parallel.map(env, HealthWire.LED.name(), answers.keySet(), node -> ledBy(node, doubted))
-                    .forEach(led -> led.forEach(groups::remove));
+            new Broadcast<>(env, HealthWire.LED, LAG_TIMEOUT_NANOS, this::ledHere)
+                    .ask(answers.keySet(), doubted)
+                    .forEach((_, led) -> led.forEach(groups::remove));
         }
         return groups;
-    }
-
-    private List<GroupId> ledBy(NodeId node, List<GroupId> groups) {
-        if (node.equals(env.node())) {
-            return ledHere(groups);
-        }
-        return env.network().call(node, HealthWire.LED, groups, LAG_TIMEOUT_NANOS)
-                        instanceof CallResult.Answered<List<GroupId>>(List<GroupId> led)
-                ? led
-                : List.of();
     }
 
     private List<GroupId> ledHere(List<GroupId> groups) {
@@ -327,25 +315,12 @@ final class HealthWatch {
     /// Calls the members in parallel.
     private Map<NodeId, Answer> ask(
             List<NodeStatus> members, Question question, long timeoutNanos) {
-        Map<NodeId, Answer> answers = new ConcurrentSkipListMap<>();
-        List<Tasks.Task> calls = new ArrayList<>();
-        for (NodeStatus member : members) {
-            NodeId node = member.node().id();
-            Runnable call =
-                    () -> {
-                        if (node.equals(env.node())) {
-                            answers.put(node, answer(node, question));
-                        } else if (env.network()
-                                        .call(node, HealthWire.HEALTH, question, timeoutNanos)
-                                instanceof CallResult.Answered<Answer>(Answer answer)) {
-                            answers.put(node, answer);
-                        }
-                    };
-            if (isAsked(member)) {
-                calls.add(env.tasks().start(HealthWire.HEALTH.name(), call));
-            }
-        }
-        calls.forEach(Tasks.Task::join);
-        return answers;
+        List<NodeId> asked =
+                members.stream()
+                        .filter(HealthWatch::isAsked)
+                        .map(member -> member.node().id())
+                        .toList();
+        return new Broadcast<>(env, HealthWire.HEALTH, timeoutNanos, own -> answer(env.node(), own))
+                .ask(asked, question);
     }
 }

@@ -1,14 +1,15 @@
 package io.quorate.region.route;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Fills and repairs the route cache: from this node's store, then the [RegionDirectory], and only when that
-/// is unreachable or behind, from each store in turn.
+/// is unreachable or behind, from all stores.
 public final class RegionFinder {
     private static final long CALL_NANOS = 1_000_000_000L;
 
@@ -101,30 +102,33 @@ public final class RegionFinder {
         NodeId host = directoryHost.get();
         if (host != null && !isDone.getAsBoolean()) {
             lookups.increment();
-            ask(host, RegionServices.LOOKUP, new KeyRange(key, null), time);
+            ask(List.of(host), RegionServices.LOOKUP, new KeyRange(key, null), time, isDone);
         }
-        for (NodeId node : nodes.get()) {
-            if (isDone.getAsBoolean()) {
-                return;
-            }
-            if (!skipped.contains(node) && (local == null || !node.equals(env.node()))) {
-                storesAsked.increment();
-                ask(node, RegionServices.LOCATE, asked, time);
-            }
+        if (!isDone.getAsBoolean()) {
+            List<NodeId> stores = new ArrayList<>(nodes.get());
+            stores.removeIf(
+                    node -> skipped.contains(node) || (local != null && node.equals(env.node())));
+            storesAsked.add(stores.size());
+            ask(stores, RegionServices.LOCATE, asked, time, isDone);
         }
     }
 
     private void ask(
-            NodeId node,
+            List<NodeId> asked,
             Service<KeyRange, List<RegionLocation>> service,
             KeyRange range,
-            Retries time) {
+            Retries time,
+            BooleanSupplier isDone) {
         long nanos = Math.min(time.leftNanos(), CALL_NANOS);
-        if (nanos > 0
-                && env.network().call(node, service, range, nanos)
-                        instanceof
-                        CallResult.Answered<List<RegionLocation>>(List<RegionLocation> found)) {
-            found.forEach(cache::learnIfNewer);
+        if (nanos > 0) {
+            new Broadcast<>(env, service, nanos)
+                    .askUntil(
+                            asked,
+                            range,
+                            found -> {
+                                found.forEach(cache::learnIfNewer);
+                                return isDone.getAsBoolean();
+                            });
         }
     }
 }

@@ -3,7 +3,6 @@ package io.quorate.txn.collect;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
@@ -26,7 +25,6 @@ import io.quorate.txn.lock.TransactionAge;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -199,14 +197,9 @@ public final class GarbageCollector implements GarbageCollection {
         Timestamp oldest = before(now, config.keptMillis());
         List<NodeId> asked = nodes.get();
         silentSinceNanos.keySet().retainAll(asked);
-        List<Optional<Timestamp>> answers =
-                Parallel.map(
-                        env,
-                        "oldest-transaction",
-                        asked,
-                        node -> Optional.ofNullable(running.oldestOn(node)));
-        for (int i = 0; i < asked.size(); i++) {
-            oldest = Timestamp.min(oldest, heldBy(asked.get(i), answers.get(i).orElse(null)));
+        Map<NodeId, Timestamp> answers = running.oldestOn(asked);
+        for (NodeId node : asked) {
+            oldest = Timestamp.min(oldest, heldBy(node, answers.get(node)));
         }
         // Asked last: a hold is stored by a transaction that keeps its timestamp until then.
         return Timestamp.min(

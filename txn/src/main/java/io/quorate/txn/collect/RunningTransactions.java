@@ -1,14 +1,14 @@
 package io.quorate.txn.collect;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.Timestamp;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /// The transactions that run on a node, and, by asking, on the others.
 public final class RunningTransactions {
@@ -44,16 +44,9 @@ public final class RunningTransactions {
         starts.computeIfPresent(start, (_, count) -> count == 1 ? null : count - 1);
     }
 
-    /// When the oldest one on a node started, [Timestamp#MAX] if none runs; null if the node does not
-    /// answer.
-    @Nullable Timestamp oldestOn(NodeId node) {
-        if (node.equals(env.node())) {
-            return oldest();
-        }
-        return env.network().call(node, SERVICE, new Question(), CALL_NANOS)
-                        instanceof CallResult.Answered<Timestamp>(Timestamp oldest)
-                ? oldest
-                : null;
+    /// The start of the oldest transaction on each node that answers; [Timestamp#MAX] where none runs.
+    Map<NodeId, Timestamp> oldestOn(Collection<NodeId> nodes) {
+        return new Broadcast<>(env, SERVICE, CALL_NANOS, _ -> oldest()).ask(nodes, new Question());
     }
 
     private Timestamp oldest() {

@@ -1,17 +1,15 @@
 package io.quorate.txn.lock;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.call.Fanout;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -78,12 +76,8 @@ public final class LockHolders {
         if (!ClusterFeature.LOCK_HOLDER_INQUIRY.isActive(env)) {
             return false;
         }
-        List<Supplier<CallResult<Boolean>>> calls = new ArrayList<>();
-        for (NodeId node : members.get()) {
-            if (!node.equals(env.node())) {
-                calls.add(() -> env.network().call(node, SERVICE, question, CALL_NANOS));
-            }
-        }
-        return Fanout.all(env, "lock-holder", calls).contains(new CallResult.Answered<>(true));
+        return new Broadcast<>(env, SERVICE, CALL_NANOS, this::isUnwrittenHere)
+                .askUntil(members.get(), question, isUnwritten -> isUnwritten)
+                .containsValue(true);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.region.internal.maintenance;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -19,6 +20,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -168,13 +170,13 @@ public final class ReplicaCheck {
         long id = env.random().nextLong() | 1;
         List<NodeId> nodes = region.replicas();
         MaintenanceRequest expect = new MaintenanceRequest.Expect(region.id(), id, isPaced);
-        List<Boolean> expecting =
-                Parallel.map(env, "replica-check", nodes, node -> ask(node, expect, CALL_NANOS));
+        Map<NodeId, Reply> expecting =
+                new Broadcast<>(env, MaintenanceRequest.SERVICE, CALL_NANOS).ask(nodes, expect);
+        expecting.values().removeIf(reply -> reply.status() != Status.DONE);
         if (!ask(leader, new MaintenanceRequest.Log(headerOf(region), id), CALL_NANOS)) {
             return null;
         }
-        List<NodeId> asked =
-                nodes.stream().filter(node -> expecting.get(nodes.indexOf(node))).toList();
+        List<NodeId> asked = nodes.stream().filter(expecting::containsKey).toList();
         List<Reply> replies = Parallel.map(env, "replica-check", asked, node -> collect(node, id));
         SortedMap<NodeId, ByteSlice> checksums = new TreeMap<>();
         for (int i = 0; i < asked.size(); i++) {

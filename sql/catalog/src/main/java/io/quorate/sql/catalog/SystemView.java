@@ -3,7 +3,6 @@ package io.quorate.sql.catalog;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.SequencePosition;
-import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -41,7 +40,7 @@ public record SystemView(
     /// @param settings the session's, in the order of their names
     /// @param prepared the session's, as `settings`
     /// @param sessions those of the cluster
-    /// @param locks those of the cluster
+    /// @param activity the sessions with their locks
     /// @param nowMicros when the transaction began; microseconds since 2000-01-01 UTC
     public record SystemContext(
             Schema schema,
@@ -51,7 +50,7 @@ public record SystemView(
             Supplier<List<PreparedStatement>> prepared,
             Supplier<List<OpenCursor>> cursors,
             Supplier<List<SessionActivity>> sessions,
-            Supplier<LockListing> locks,
+            Supplier<ClusterActivity> activity,
             Function<SequenceDescriptor, SequencePosition> positions,
             long nowMicros,
             Supplier<List<String>> searchPath,

@@ -1,5 +1,6 @@
 package io.quorate.sql.activity;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
@@ -70,12 +71,10 @@ public final class ClusterSessions {
     /// Of all nodes that answer.
     public List<SessionActivity> all() {
         List<SessionActivity> all = new ArrayList<>();
-        for (NodeId node : nodes.get()) {
-            if (ask(node, new SessionWire.Request.ListAll())
-                    instanceof CallResult.Answered<SessionWire.Reply>(SessionWire.Reply reply)) {
-                all.addAll(reply.sessions());
-            }
-        }
+        new Broadcast<>(env, SessionWire.SERVICE, CALL_NANOS)
+                .ask(nodes.get(), new SessionWire.Request.ListAll())
+                .forEach((_, reply) -> all.addAll(reply.sessions()));
+        Cancellation.check();
         return all;
     }
 

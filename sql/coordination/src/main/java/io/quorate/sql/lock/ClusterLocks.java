@@ -1,5 +1,6 @@
 package io.quorate.sql.lock;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
@@ -28,7 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /// One node's part in the lock service: the client for its sessions, and the host while it leads the oracle.
 public final class ClusterLocks {
@@ -117,12 +118,9 @@ public final class ClusterLocks {
     public LockListing list() {
         List<LockListing.Lock> locks = new ArrayList<>();
         List<LockListing.Running> transactions = new ArrayList<>();
-        for (NodeId node : meta.nodes()) {
-            LockListing listing = listOn(node);
-            if (listing != null) {
-                locks.addAll(listing.locks());
-                transactions.addAll(listing.transactions());
-            }
+        for (LockListing listing : listOn(meta.nodes(), _ -> false).values()) {
+            locks.addAll(listing.locks());
+            transactions.addAll(listing.transactions());
         }
         return new LockListing(locks, transactions);
     }
@@ -130,37 +128,30 @@ public final class ClusterLocks {
     /// Whether a session of any node runs the transaction. Waits some seconds for nodes that do not answer.
     public boolean isRunning(Timestamp start) {
         long began = env.clock().nanos();
-        List<NodeId> open = meta.nodes();
+        List<NodeId> silent = new ArrayList<>(meta.nodes());
+        Predicate<LockListing> runsIt =
+                listing ->
+                        listing.transactions().stream()
+                                .anyMatch(each -> each.start().equals(start));
         while (true) {
-            List<NodeId> silent = new ArrayList<>();
-            for (NodeId node : open) {
-                LockListing listing = listOn(node);
-                if (listing == null) {
-                    silent.add(node);
-                } else if (listing.transactions().stream()
-                        .anyMatch(each -> each.start().equals(start))) {
-                    return true;
-                }
+            Map<NodeId, LockListing> listings = listOn(silent, runsIt);
+            if (listings.values().stream().anyMatch(runsIt)) {
+                return true;
             }
+            silent.removeAll(listings.keySet());
             if (silent.isEmpty() || env.clock().nanos() - began >= SILENCE_NANOS) {
                 return false;
             }
             Cancellation.sleep(env, RETRY_NANOS);
-            open = silent;
         }
     }
 
-    /// Null if the node does not answer.
-    private @Nullable LockListing listOn(NodeId node) {
-        CallResult<LockListing> result =
-                node.equals(env.node())
-                        ? new CallResult.Answered<>(listHere())
-                        : env.network()
-                                .call(node, LockWire.LIST, new LockWire.ListLocks(), CALL_NANOS);
+    private Map<NodeId, LockListing> listOn(List<NodeId> nodes, Predicate<LockListing> suffices) {
+        Map<NodeId, LockListing> listings =
+                new Broadcast<>(env, LockWire.LIST, CALL_NANOS, _ -> listHere())
+                        .askUntil(nodes, new LockWire.ListLocks(), suffices);
         Cancellation.check();
-        return result instanceof CallResult.Answered<LockListing>(LockListing listing)
-                ? listing
-                : null;
+        return listings;
     }
 
     /// The sessions that a session waits for, whatever the lock, in ascending order.

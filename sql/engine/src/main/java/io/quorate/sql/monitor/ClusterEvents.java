@@ -1,14 +1,14 @@
 package io.quorate.sql.monitor;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Parallel;
 import io.quorate.common.metrics.Event;
 import io.quorate.common.version.ClusterFeature;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
@@ -32,22 +32,15 @@ public final class ClusterEvents {
     public List<Event> all() {
         List<NodeId> asked =
                 ClusterFeature.EVENTS.isActive(env) ? nodes.get() : List.of(env.node());
-        List<List<Event>> lists = Parallel.map(env, SERVICE.name(), asked, this::of);
+        Collection<List<Event>> lists =
+                new Broadcast<>(env, SERVICE, CALL_NANOS, _ -> env.metrics().events().recent())
+                        .ask(asked, true)
+                        .values();
         Cancellation.check();
         return lists.stream()
                 .flatMap(List::stream)
                 .sorted(Comparator.comparingLong(Event::wallMillis))
                 .toList()
                 .reversed();
-    }
-
-    private List<Event> of(NodeId node) {
-        if (node.equals(env.node())) {
-            return env.metrics().events().recent();
-        }
-        return env.network().call(node, SERVICE, true, CALL_NANOS)
-                        instanceof CallResult.Answered<List<Event>>(List<Event> events)
-                ? events
-                : List.of();
     }
 }

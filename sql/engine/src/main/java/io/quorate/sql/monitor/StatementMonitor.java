@@ -1,8 +1,8 @@
 package io.quorate.sql.monitor;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.metrics.Latency;
 import io.quorate.common.version.ClusterFeature;
@@ -105,11 +105,9 @@ public final class StatementMonitor {
     /// Summed over the nodes that answer.
     public List<StatementTotals> totals() {
         Map<StatementKey, StatementTotals> sums = new LinkedHashMap<>();
-        for (NodeId node : nodes.get()) {
-            List<StatementTotals> reply = ask(node, null);
-            if (reply != null) {
-                reply.forEach(totals -> sums.merge(totals.key(), totals, StatementTotals::plus));
-            }
+        for (StatementWire.Reply reply : ask(nodes.get(), null).values()) {
+            reply.totals()
+                    .forEach(totals -> sums.merge(totals.key(), totals, StatementTotals::plus));
         }
         return List.copyOf(sums.values());
     }
@@ -118,26 +116,16 @@ public final class StatementMonitor {
     ///
     /// @param pattern a field that is 0 matches everything
     public List<NodeId> reset(StatementKey pattern) {
-        List<NodeId> silent = new ArrayList<>();
-        for (NodeId node : nodes.get()) {
-            if (ask(node, pattern) == null) {
-                silent.add(node);
-            }
-        }
+        List<NodeId> silent = new ArrayList<>(nodes.get());
+        silent.removeAll(ask(silent, pattern).keySet());
         return silent;
     }
 
-    private @Nullable List<StatementTotals> ask(NodeId node, @Nullable StatementKey reset) {
-        CallResult<StatementWire.Reply> result =
-                env.network()
-                        .call(
-                                node,
-                                StatementWire.SERVICE,
-                                new StatementWire.Request(reset),
-                                CALL_NANOS);
+    private Map<NodeId, StatementWire.Reply> ask(List<NodeId> asked, @Nullable StatementKey reset) {
+        Map<NodeId, StatementWire.Reply> replies =
+                new Broadcast<>(env, StatementWire.SERVICE, CALL_NANOS)
+                        .ask(asked, new StatementWire.Request(reset));
         Cancellation.check();
-        return result instanceof CallResult.Answered<StatementWire.Reply> answered
-                ? answered.reply().totals()
-                : null;
+        return replies;
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.api.Client;
+import io.quorate.sql.catalog.ClusterActivity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
@@ -179,7 +180,9 @@ final class SessionParts implements AutoCloseable {
                     named::listed,
                     cursors::listed,
                     services.sessions()::all,
-                    services.locks()::list,
+                    () ->
+                            ClusterActivity.gather(
+                                    services.env(), services.sessions(), services.locks()),
                     services.sequences()::position,
                     session.transactions().clock().transactionMicros(),
                     session::searchPath,

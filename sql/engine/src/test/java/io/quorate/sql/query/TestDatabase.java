@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.ClusterActivity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SystemView;
@@ -154,7 +155,7 @@ final class TestDatabase {
                         List::of,
                         List::of,
                         List::of,
-                        () -> new LockListing(List.of(), List.of()),
+                        () -> new ClusterActivity(List.of(), new LockListing(List.of(), List.of())),
                         sequence -> new SequencePosition(sequence.first(), false),
                         0,
                         List::of,

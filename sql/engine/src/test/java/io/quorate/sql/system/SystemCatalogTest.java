@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.catalog.ClusterActivity;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SystemView;
@@ -179,7 +180,7 @@ class SystemCatalogTest {
                         () -> List.of(),
                         () -> List.of(),
                         () -> List.of(),
-                        () -> new LockListing(List.of(), List.of()),
+                        () -> new ClusterActivity(List.of(), new LockListing(List.of(), List.of())),
                         sequence -> new SequencePosition(sequence.first(), false),
                         0,
                         () -> SEARCH_PATH,

@@ -1,14 +1,14 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Parallel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,17 +40,9 @@ public final class TemporaryRows {
         List<ByteSlice> all = new ArrayList<>(own.get());
         List<NodeId> others =
                 nodes.get().stream().filter(node -> !node.equals(env.node())).toList();
-        for (CallResult<List<ByteSlice>> result :
-                Parallel.map(
-                        env,
-                        "temporary-rows",
-                        others,
-                        node -> env.network().call(node, SERVICE, true, CALL_NANOS))) {
-            if (!(result instanceof CallResult.Answered<List<ByteSlice>>(List<ByteSlice> theirs))) {
-                return null;
-            }
-            all.addAll(theirs);
-        }
-        return all;
+        Map<NodeId, List<ByteSlice>> replies =
+                new Broadcast<>(env, SERVICE, CALL_NANOS).ask(others, true);
+        replies.values().forEach(all::addAll);
+        return replies.keySet().containsAll(others) ? all : null;
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.ClusterActivity;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -159,10 +160,11 @@ public final class ClusterFamily {
 
     private static void sessions(SystemContext context, RowSet rows) {
         Principal reader = Principal.of(context);
-        LockListing locks = context.locks().get();
+        ClusterActivity activity = context.activity().get();
+        LockListing locks = activity.locks();
         Map<Integer, String> lockWaits = LockFamily.waits(locks);
         Map<Integer, Long> xids = LockFamily.xids(locks);
-        for (SessionActivity session : context.sessions().get()) {
+        for (SessionActivity session : activity.sessions()) {
             RoleDescriptor user = RoleDirectory.find(reader.schema(), session.user());
             DatabaseDescriptor database = context.schema().catalog().database(session.database());
             RowSet.Row row =

@@ -2,6 +2,7 @@ package io.quorate.sql.system.cluster;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
+import io.quorate.sql.catalog.ClusterActivity;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockTag;
@@ -60,9 +61,10 @@ public final class LockFamily {
     }
 
     private static void fill(SystemContext context, RowSet rows) {
-        LockListing listing = context.locks().get();
+        ClusterActivity activity = context.activity().get();
+        LockListing listing = activity.locks();
         Map<Integer, Long> databases = new HashMap<>();
-        context.sessions().get().forEach(each -> databases.put(each.processId(), each.database()));
+        activity.sessions().forEach(each -> databases.put(each.processId(), each.database()));
         // Two of our modes can have one name.
         Set<List<Object>> shown = new HashSet<>();
         for (LockListing.Lock lock : listing.locks()) {

@@ -115,7 +115,7 @@ public record SlotViews(Supplier<List<Slot>> slots) {
     private void forEach(SystemContext context, BiConsumer<Slot, @Nullable Integer> action) {
         List<Slot> all = slots.get();
         if (!all.isEmpty()) {
-            LockListing locks = context.locks().get();
+            LockListing locks = context.activity().get().locks();
             all.forEach(slot -> action.accept(slot, slot.userIn(locks)));
         }
     }
