@@ -18,6 +18,9 @@ import java.util.TreeSet;
 /// What lies between the machines: how well each link works, and which are cut. Nodes reach it
 /// through their [Network].
 public final class SimNetwork {
+    /// A call to a dead machine that sends no refusal fails after this long, as a real connection attempt does.
+    private static final long CONNECT_TIMEOUT_NANOS = 60_000_000_000L;
+
     /// How often a machine that is down refuses a call at once, rather than staying silent.
     private static final double REFUSED_PROBABILITY = 0.5;
 
@@ -169,6 +172,9 @@ public final class SimNetwork {
         if (port == null) {
             if (random.chance(REFUSED_PROBABILITY)) {
                 later(to, from, () -> call.notSent(to + " is down"));
+            } else {
+                scheduler.after(
+                        CONNECT_TIMEOUT_NANOS, () -> call.notSent(to + " does not respond"));
             }
         } else if (!port.handle(service, from, request, call)) {
             later(to, from, () -> call.notSent(to + " does not serve " + service.name()));
