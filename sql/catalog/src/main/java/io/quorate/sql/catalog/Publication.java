@@ -22,7 +22,6 @@ public record Publication(
         List<Member> tables,
         List<SchemaMember> schemas)
         implements CatalogObject {
-    public static final String NOUN = "publication";
 
     /// Numbered by position in stored forms.
     public enum Action {

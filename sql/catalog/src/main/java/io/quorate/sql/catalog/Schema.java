@@ -574,11 +574,6 @@ public final class Schema {
         return (CollationDescriptor) findObject(CatalogKind.COLLATION, schema, name, searchPath);
     }
 
-    /// Views and materialised views, in order of oid.
-    public Collection<Derived> derived() {
-        return Derived.of(Stream.<Relation>concat(tables().stream(), views().stream()));
-    }
-
     /// The stored role of that name; a built-in one may have no record.
     public @Nullable RoleDescriptor role(String name) {
         return having(Entry.key(Kind.ROLE, "", name), RoleDescriptor.class);

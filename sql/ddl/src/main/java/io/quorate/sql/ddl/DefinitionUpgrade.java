@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.dependency.Derived;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -54,7 +55,7 @@ public final class DefinitionUpgrade {
     }
 
     public static boolean isNeeded(Schema schema) {
-        return schema.derived().stream().anyMatch(view -> !view.query().isBound())
+        return Derived.all(schema).stream().anyMatch(view -> !view.query().isBound())
                 || schema.tables().stream()
                         .anyMatch(table ->
                                 hasUnbound(table.checks())

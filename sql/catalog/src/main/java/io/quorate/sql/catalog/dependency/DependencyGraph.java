@@ -3,7 +3,6 @@ package io.quorate.sql.catalog.dependency;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
-import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.References;
 import io.quorate.sql.catalog.Relation;

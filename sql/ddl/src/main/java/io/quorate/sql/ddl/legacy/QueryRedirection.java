@@ -2,12 +2,12 @@ package io.quorate.sql.ddl.legacy;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.CatalogObject;
-import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.dependency.Derived;
 import io.quorate.sql.catalog.dependency.Uses;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.PolicyDescriptor;

@@ -4,11 +4,11 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.bind.scope.BindContext;
-import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.dependency.Derived;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.ColumnOrder;
@@ -107,7 +107,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
 
     /// Null for what is no view, and for a temporary view whose sources another session has dropped.
     public @Nullable String view(long oid, boolean pretty) {
-        for (Derived view : names.schema().derived()) {
+        for (Derived view : Derived.all(names.schema())) {
             if (view.oid() == oid
                     && (!Schema.isTemporary(view.relation().schema())
                             || Sources.exist(view.query(), names.schema()))) {

@@ -1,10 +1,10 @@
 package io.quorate.sql.system.pgcatalog;
 
-import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.dependency.Dependency;
 import io.quorate.sql.catalog.dependency.DependencyGraph;
+import io.quorate.sql.catalog.dependency.Derived;
 import io.quorate.sql.catalog.listing.ListedTable;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.Inheritance;
@@ -26,7 +26,7 @@ public final class DependFamily {
     }
 
     private static void rules(Schema schema, RowSet rows) {
-        for (Derived view : schema.derived()) {
+        for (Derived view : Derived.all(schema)) {
             rows.row()
                     .set("oid", view.oid())
                     .set("rulename", "_RETURN")

@@ -1,5 +1,11 @@
-package io.quorate.sql.catalog;
+package io.quorate.sql.catalog.dependency;
 
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.StoredQuery;
 import java.util.Comparator;
@@ -12,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param relation a [ViewDescriptor] or a [TableDescriptor]
 public record Derived(Relation relation, StoredQuery query) {
+    /// All views and materialised views, in order of oid.
+    public static List<Derived> all(Schema schema) {
+        return of(Stream.concat(schema.tables().stream(), schema.views().stream()));
+    }
+
     /// Those of the relations that are views or materialised views, in order of oid.
     public static List<Derived> of(Stream<Relation> relations) {
         return relations
