@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Promise;
+import io.quorate.sim.SimDisk;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -168,6 +169,32 @@ final class BackgroundUpgradeTest {
         assertThat(old.get(1).query("UPDATE p SET n = 1 RETURNING n")).isEqualTo("ERROR 40001");
         assertThat(old.get(2).query("INSERT INTO other SELECT id FROM p_0 RETURNING id"))
                 .isEqualTo("ERROR 40001");
+    }
+
+    @Test
+    void aTableThatMightFillTheDiskIsReported() {
+        Connection client =
+                upgraded(TABLE + "; ALTER TABLE p ADD t text; UPDATE p SET t = repeat('x', 50000)");
+        for (int node = 1; node <= 3; node++) {
+            SimDisk disk = scenario.machine(node).disk();
+            disk.limitBytes(1L << 40);
+            disk.limitBytes(disk.totalBytes() - disk.freeBytes() + 3_000_000);
+        }
+        await(() -> client.query(WARNINGS).contains("53100"));
+        client.run("INSERT INTO p VALUES (12, 0)");
+        assertThat(isConverted(client)).isFalse();
+    }
+
+    @Test
+    void thePastStaysReadable() {
+        Connection client = upgraded(TABLE);
+        client.run("ALTER SYSTEM SET history_retention = '1h'");
+        String past = " AS OF SYSTEM TIME '" + client.query("SELECT now()::text") + "'";
+        await(() -> isConverted(client));
+        client.run("DELETE FROM p");
+        assertThat(client.query("SELECT sum(id) FROM p_1" + past)).isEqualTo("25");
+        client.run("FLASHBACK TABLE p" + past + " RENAME TO q");
+        assertThat(client.query("SELECT sum(id) FROM q_1")).isEqualTo("25");
     }
 
     /// A table without partitions does not prevent CREATE PUBLICATION.
