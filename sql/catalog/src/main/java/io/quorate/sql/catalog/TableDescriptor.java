@@ -79,6 +79,11 @@ public record TableDescriptor(
         return isPartitioned() || partitioning != null;
     }
 
+    /// The expressions of its partition key, and of the keys of partitions that share its storage.
+    public List<String> partitionKeys() {
+        return partitioning == null ? inheritance.keys() : partitioning.allKeys();
+    }
+
     /// Whether its rows are in partitions that are tables.
     public boolean isPartitioned() {
         return inheritance.key() != null;

@@ -30,10 +30,7 @@ record TableReferences(TableDescriptor table, References out) {
                     relation(parent, 0),
                     inheritance.isPartition() ? Type.AUTOMATIC : Type.NORMAL);
         }
-        for (String key :
-                table.partitioning() == null
-                        ? inheritance.keys()
-                        : table.partitioning().allKeys()) {
+        for (String key : table.partitionKeys()) {
             out.onExpression(self, key);
             out.add(self, new Reference.Columns(key, false), Type.INTERNAL);
         }

@@ -19,7 +19,6 @@ import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
 import io.quorate.sql.ddl.hierarchy.TreeIndexes;
-import io.quorate.sql.ddl.legacy.PartitionChanges;
 import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.publication.PublicationChanges;
@@ -87,7 +86,7 @@ public final class DdlExecutor {
     private final Views views;
     private final MaterializedViews materialized;
     private final UserTypes types;
-    private final PartitionChanges partitions;
+
     private final SharedPartitions shared;
 
     public DdlExecutor(SchemaManager manager, ClusterMeta meta, RegionClient regions) {
@@ -97,8 +96,8 @@ public final class DdlExecutor {
         materialized = new MaterializedViews(meta);
         types = new UserTypes(meta);
         indexes = new IndexChanges(meta);
-        partitions = new PartitionChanges(meta, indexes);
-        shared = new SharedPartitions(indexes, partitions);
+
+        shared = new SharedPartitions(meta, indexes);
         tables = new TableChanges(meta, indexes, new RegionAdmin(manager.env(), regions, meta));
     }
 
@@ -263,7 +262,7 @@ public final class DdlExecutor {
 
     /// The first step of DROP INDEX CONCURRENTLY; null if nothing is left to do.
     public @Nullable Target beginIndexDrop(ObjectStatement.Drop statement, DdlSession session) {
-        return new Drops(statement, partitions, session).beginIndexDrop();
+        return new Drops(statement, shared, session).beginIndexDrop();
     }
 
     public IndexRebuilds rebuilds() {
@@ -274,7 +273,7 @@ public final class DdlExecutor {
     public String run(RoleStatement statement, DdlSession session) {
         return Roles.run(
                 statement,
-                (owned, cascade) -> Drops.drop(owned, cascade, partitions, session),
+                (owned, cascade) -> Drops.drop(owned, cascade, shared, session),
                 session);
     }
 
@@ -560,7 +559,7 @@ public final class DdlExecutor {
         if (statement.kind() == ObjectKind.PUBLICATION) {
             new PublicationChanges(session).drop(statement);
         } else {
-            new Drops(statement, partitions, session).run();
+            new Drops(statement, shared, session).run();
         }
     }
 

@@ -9,13 +9,12 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.drop.ObjectDescriptions;
-import io.quorate.sql.ddl.legacy.PartitionChanges;
+import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
@@ -35,11 +34,11 @@ import org.jspecify.annotations.Nullable;
 /// One DROP statement: finds the objects that it names, and hands them to a [Cascade].
 final class Drops {
     private final Drop statement;
-    private final PartitionChanges partitions;
+    private final SharedPartitions partitions;
     private final DdlSession session;
     private final SchemaTransaction changes;
 
-    Drops(Drop statement, PartitionChanges partitions, DdlSession session) {
+    Drops(Drop statement, SharedPartitions partitions, DdlSession session) {
         this.partitions = partitions;
         this.statement = statement;
         this.session = session;
@@ -63,14 +62,12 @@ final class Drops {
     static void drop(
             List<CommentTarget> named,
             boolean cascades,
-            PartitionChanges partitions,
+            SharedPartitions partitions,
             DdlSession session) {
         Cascade cascade = new Cascade(named, session);
         cascade.drop(cascades);
         for (CommentTarget each : cascade.found()) {
-            if (session.changes().known().relation(each.objectOid()) instanceof TablePart part) {
-                partitions.drop(part, session);
-            }
+            partitions.drop(each.objectOid(), session);
         }
     }
 

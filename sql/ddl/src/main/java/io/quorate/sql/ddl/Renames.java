@@ -5,10 +5,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -18,7 +17,6 @@ import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.List;
-import java.util.Objects;
 
 /// ALTER … RENAME TO and SET SCHEMA, of whatever kind of relation.
 final class Renames {
@@ -39,9 +37,9 @@ final class Renames {
         if (relation instanceof TableDescriptor table) {
             refuseKind(kind, name, kindOf(table));
             renameTable(table, to, session);
-        } else if (relation instanceof TablePart part) {
+        } else if (relation != null && relation.isSharedPartition()) {
             refuseKind(kind, name, ObjectKind.TABLE);
-            renamePartition(part, part.schema(), to, session);
+            SharedPartitions.rename(relation, relation.schema(), to, session);
         } else if (relation instanceof ViewDescriptor view) {
             refuseKind(kind, name, kindOf(view));
             renameView(view, to, session);
@@ -59,12 +57,10 @@ final class Renames {
 
     /// The kind that a statement calls a relation by.
     static ObjectKind kindOf(Relation relation) {
-        return switch (relation) {
-            case TableDescriptor table ->
-                    table.query() == null ? ObjectKind.TABLE : ObjectKind.MATERIALIZED_VIEW;
-            case TablePart _ -> ObjectKind.TABLE;
-            case ViewDescriptor _, SystemView _ -> ObjectKind.VIEW;
-        };
+        if (relation.stored() instanceof TableDescriptor table) {
+            return table.query() == null ? ObjectKind.TABLE : ObjectKind.MATERIALIZED_VIEW;
+        }
+        return ObjectKind.VIEW;
     }
 
     static void refuseKind(ObjectKind written, QualifiedName name, ObjectKind actual) {
@@ -112,20 +108,6 @@ final class Renames {
     private static void renameSequence(SequenceDescriptor found, String to, DdlSession session) {
         refuseTaken(session.changes().known(), found.schema(), to);
         session.changes().put(current(found, session).withName(to));
-    }
-
-    static void renamePartition(TablePart part, String schema, String name, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(part.table()));
-        refuseTaken(changes.known(), schema, name);
-        TableDescriptor table = TableChanges.current(changes, part.table());
-        changes.put(
-                table.withPartitioning(
-                        Objects.requireNonNull(table.partitioning())
-                                .mapPartitions(each ->
-                                        each.oid() == part.oid()
-                                                ? each.withName(schema, name)
-                                                : each)));
     }
 
     private static SequenceDescriptor current(SequenceDescriptor found, DdlSession session) {

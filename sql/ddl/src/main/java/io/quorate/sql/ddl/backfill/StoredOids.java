@@ -12,7 +12,6 @@ import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -175,13 +174,9 @@ public final class StoredOids {
 
     /// New values could belong to other partitions.
     private boolean isInPartitionKey(ColumnDescriptor column, TableDescriptor table) {
-        List<String> keys = new ArrayList<>();
-        Hierarchy.lineage(table, session.changes().known())
-                .forEach(above -> keys.addAll(above.inheritance().keys()));
-        if (table.partitioning() != null) {
-            table.partitioning().allKeys().forEach(keys::add);
-        }
-        return keys.stream().anyMatch(key -> StoredExpressions.namesColumn(key, column.name()));
+        return Hierarchy.lineage(table, session.changes().known()).stream()
+                .flatMap(above -> above.partitionKeys().stream())
+                .anyMatch(key -> StoredExpressions.namesColumn(key, column.name()));
     }
 
     private void warn(ColumnDescriptor column, TableDescriptor table, String problem) {

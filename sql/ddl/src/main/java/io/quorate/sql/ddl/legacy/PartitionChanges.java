@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 /// Makes, attaches, detaches and drops partitions in shared storage, as a cluster must before version 3 is active. As they are only names for some of a table's rows, making
 /// one costs nothing; rows are written when a table becomes a partition or the other way round, and deleted
 /// when a partition is dropped.
-public final class PartitionChanges {
+final class PartitionChanges {
     private final ClusterMeta meta;
     private final IndexChanges indexes;
 
@@ -69,13 +69,13 @@ public final class PartitionChanges {
             String condition,
             List<Integer> columnIds) {}
 
-    public PartitionChanges(ClusterMeta meta, IndexChanges indexes) {
+    PartitionChanges(ClusterMeta meta, IndexChanges indexes) {
         this.meta = meta;
         this.indexes = indexes;
     }
 
     /// CREATE TABLE … PARTITION OF.
-    public void create(CreateTable statement, String schema, DdlSession session) {
+    void create(CreateTable statement, String schema, DdlSession session) {
         TableStatement.PartitionOf of = Objects.requireNonNull(statement.partitionOf());
         if (!statement.elements().isEmpty()) {
             throw DdlErrors.unsupported(
@@ -122,7 +122,7 @@ public final class PartitionChanges {
     }
 
     /// ALTER TABLE … ATTACH PARTITION: the rows of a table move to where those of its new parent are.
-    public void attach(AlterAction.AttachPartition attach, QualifiedName name, DdlSession session) {
+    void attach(AlterAction.AttachPartition attach, QualifiedName name, DdlSession session) {
         Parted parent = parted(name, session);
         TableDescriptor old = Relations.findTable(attach.table(), session);
         if (old == null) {
@@ -184,7 +184,7 @@ public final class PartitionChanges {
     }
 
     /// ALTER TABLE … DETACH PARTITION: its rows move into a table of their own.
-    public void detach(AlterAction.DetachPartition detach, QualifiedName name, DdlSession session) {
+    void detach(AlterAction.DetachPartition detach, QualifiedName name, DdlSession session) {
         Parted parent = parted(name, session);
         Relation found = Relations.find(detach.table(), session);
         if (!(found instanceof TablePart part) || part.parent() != parent.oid()) {
@@ -316,7 +316,7 @@ public final class PartitionChanges {
     }
 
     /// Takes a partition away, and the rows that were in it.
-    public void drop(TablePart part, DdlSession session) {
+    void drop(TablePart part, DdlSession session) {
         refuseReferred(part, session);
         TableDescriptor table = without(part, session);
         session.change(
@@ -353,7 +353,7 @@ public final class PartitionChanges {
     }
 
     /// Deletes the rows of a partition.
-    public void truncate(TablePart part, DdlSession session) {
+    void truncate(TablePart part, DdlSession session) {
         refuseReferred(part, session);
         session.changes().takeOver(List.of(part.table()));
         session.change(Statements.delete(Statements.table(named(part), null), null));

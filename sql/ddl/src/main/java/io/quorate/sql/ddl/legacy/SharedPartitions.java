@@ -1,5 +1,7 @@
 package io.quorate.sql.ddl.legacy;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
@@ -8,11 +10,16 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.IndexChanges;
+import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the DDL statements on partitions in shared storage. A statement that this form cannot express converts the table
@@ -21,9 +28,9 @@ public final class SharedPartitions {
     private final IndexChanges indexes;
     private final PartitionChanges partitions;
 
-    public SharedPartitions(IndexChanges indexes, PartitionChanges partitions) {
+    public SharedPartitions(ClusterMeta meta, IndexChanges indexes) {
         this.indexes = indexes;
-        this.partitions = partitions;
+        this.partitions = new PartitionChanges(meta, indexes);
     }
 
     /// Runs CREATE TABLE if it adds a partition to shared storage; false otherwise.
@@ -118,6 +125,32 @@ public final class SharedPartitions {
             }
         }
         return true;
+    }
+
+    /// Gives a partition in shared storage another name or schema.
+    public static void rename(Relation partition, String schema, String name, DdlSession session) {
+        TablePart part = (TablePart) partition;
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(List.of(part.table()));
+        if (changes.known().isTaken(schema, name)) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
+        }
+        TableDescriptor table = TableChanges.current(changes, part.table());
+        changes.put(
+                table.withPartitioning(
+                        Objects.requireNonNull(table.partitioning())
+                                .mapPartitions(each ->
+                                        each.oid() == part.oid()
+                                                ? each.withName(schema, name)
+                                                : each)));
+    }
+
+    /// Drops a partition in shared storage with its rows. Does nothing for any other oid.
+    public void drop(long oid, DdlSession session) {
+        if (session.changes().known().relation(oid) instanceof TablePart part) {
+            partitions.drop(part, session);
+        }
     }
 
     /// Deletes the rows of a partition in shared storage; false for any other relation.

@@ -93,9 +93,8 @@ public final class PartitionKeys {
 
     /// Whether a partition key of the table uses a column.
     public static boolean isInKey(TableDescriptor table, String column) {
-        Partitioning shared = table.partitioning();
-        return (shared == null ? table.inheritance().keys() : shared.allKeys())
-                .stream().anyMatch(key -> StoredExpressions.namesColumn(key, column));
+        return table.partitionKeys().stream()
+                .anyMatch(key -> StoredExpressions.namesColumn(key, column));
     }
 
     /// 42P16 where the partitions of a table need a column as it is.

@@ -2,8 +2,8 @@ package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TablePart;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -63,7 +63,7 @@ public final class Oids {
         boolean isUsed =
                 Stream.concat(
                                 schema.objects().all().stream().map(each -> each.schemaIn(schema)),
-                                schema.parts().stream().map(TablePart::schema))
+                                schema.parts().stream().map(Relation::schema))
                         .anyMatch(INTERNAL_SCHEMA::equals);
         if (!isUsed) {
             all.remove(INTERNAL_SCHEMA);
