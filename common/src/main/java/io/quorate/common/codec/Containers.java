@@ -15,7 +15,7 @@ final class Containers {
 
     private Containers() {}
 
-    record ListOf<T>(ComponentCodec<T> element) implements Codec<List<T>> {
+    record ListOf<T>(Codec<T> element) implements Codec<List<T>> {
         @Override
         public void write(List<T> values, ByteWriter out) {
             out.putVarInt(values.size());
@@ -35,7 +35,27 @@ final class Containers {
         }
     }
 
-    record MapOf<K, V>(ComponentCodec<K> keys, ComponentCodec<V> values, boolean isSorted)
+    record NullableListOf<T>(NullOr<T> element) implements Codec<List<@Nullable T>> {
+        @Override
+        public void write(List<@Nullable T> values, ByteWriter out) {
+            out.putVarInt(values.size());
+            for (T value : values) {
+                element.write(value, out);
+            }
+        }
+
+        @Override
+        public List<@Nullable T> read(ByteReader in) {
+            int count = in.getCount();
+            List<@Nullable T> values = new ArrayList<>(Math.min(count, INITIAL_CAPACITY_MAX));
+            for (int i = 0; i < count; i++) {
+                values.add(element.read(in));
+            }
+            return values;
+        }
+    }
+
+    record MapOf<K, V>(Codec<K> keys, Codec<V> values, boolean isSorted)
             implements Codec<Map<K, V>> {
         @Override
         public void write(Map<K, V> map, ByteWriter out) {
@@ -56,7 +76,19 @@ final class Containers {
         }
     }
 
-    record NullOr<T>(ComponentCodec<T> present) implements ComponentCodec<T> {
+    record NotNull<T>(Codec<T> codec) implements ComponentCodec<T> {
+        @Override
+        public void write(T value, ByteWriter out) {
+            codec.write(value, out);
+        }
+
+        @Override
+        public T read(ByteReader in) {
+            return codec.read(in);
+        }
+    }
+
+    record NullOr<T>(Codec<T> present) implements ComponentCodec<T> {
         @Override
         public void write(@Nullable T value, ByteWriter out) {
             out.putBoolean(value != null);
@@ -87,7 +119,7 @@ final class Containers {
     /// An [Added] component.
     ///
     /// @param unset the value that takes no bytes
-    record Appended<T>(int marker, ComponentCodec<T> present, @Nullable T unset)
+    record Appended<T>(int marker, Codec<T> present, @Nullable T unset)
             implements ComponentCodec<T> {
         @Override
         public void write(@Nullable T value, ByteWriter out) {

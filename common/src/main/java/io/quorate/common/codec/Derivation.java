@@ -39,17 +39,17 @@ final class Derivation {
                     ByteSlice.class,
                     Scalar.BYTES);
 
-    private static final ClassValue<ComponentCodec<?>> DERIVED =
+    private static final ClassValue<Codec<?>> DERIVED =
             new ClassValue<>() {
                 @Override
-                protected ComponentCodec<?> computeValue(Class<?> type) {
+                protected Codec<?> computeValue(Class<?> type) {
                     return derive(type);
                 }
             };
 
     private Derivation() {}
 
-    static ComponentCodec<?> of(Class<?> type) {
+    static Codec<?> of(Class<?> type) {
         Scalar scalar = SCALARS.get(type);
         return scalar != null ? scalar : DERIVED.get(type);
     }
@@ -58,27 +58,26 @@ final class Derivation {
         AnnotatedType type = component.getAnnotatedType();
         Added added = component.getAnnotation(Added.class);
         if (added == null) {
-            return of(type);
+            return isNullable(type)
+                    ? new Containers.NullOr<>(ofPresent(type))
+                    : new Containers.NotNull<>(ofPresent(type));
         }
         if (component.getType() == boolean.class) {
             return new Containers.Appended<>(added.value(), Codecs.NOTHING, false);
         }
-        Check.that(type.isAnnotationPresent(Nullable.class), "the added %s is nullable", component);
+        Check.that(isNullable(type), "the added %s is nullable", component);
         return new Containers.Appended<>(added.value(), ofPresent(type), null);
     }
 
-    private static ComponentCodec<?> of(AnnotatedType type) {
-        ComponentCodec<?> present = ofPresent(type);
-        return type.isAnnotationPresent(Nullable.class)
-                ? new Containers.NullOr<>(present)
-                : present;
+    private static boolean isNullable(AnnotatedType type) {
+        return type.isAnnotationPresent(Nullable.class);
     }
 
-    private static ComponentCodec<?> ofPresent(AnnotatedType type) {
+    private static Codec<?> ofPresent(AnnotatedType type) {
         if (!(type.getType() instanceof Class<?> plain)) {
             return ofCollection(type);
         }
-        ComponentCodec<?> codec = of(plain);
+        Codec<?> codec = of(plain);
         if (type.isAnnotationPresent(OneByte.class)) {
             Check.that(codec == Scalar.VAR_INT, "%s is an int", type);
             return Scalar.BYTE;
@@ -91,21 +90,29 @@ final class Derivation {
         return codec;
     }
 
-    private static ComponentCodec<?> ofCollection(AnnotatedType type) {
+    private static Codec<?> ofCollection(AnnotatedType type) {
         if (type instanceof AnnotatedParameterizedType generic) {
             Class<?> raw = (Class<?>) ((ParameterizedType) type.getType()).getRawType();
             AnnotatedType[] arguments = generic.getAnnotatedActualTypeArguments();
             if (raw == List.class) {
-                return new Containers.ListOf<>(of(arguments[0]));
+                Codec<?> element = ofPresent(arguments[0]);
+                return isNullable(arguments[0])
+                        ? new Containers.NullableListOf<>(new Containers.NullOr<>(element))
+                        : new Containers.ListOf<>(element);
             }
             if (raw == Map.class || raw == SortedMap.class || raw == NavigableMap.class) {
-                return new Containers.MapOf<>(of(arguments[0]), of(arguments[1]), raw != Map.class);
+                Check.that(
+                        !isNullable(arguments[0]) && !isNullable(arguments[1]),
+                        "%s holds no null",
+                        type);
+                return new Containers.MapOf<>(
+                        ofPresent(arguments[0]), ofPresent(arguments[1]), raw != Map.class);
             }
         }
         throw Check.unreachable("no codec can be derived for " + type);
     }
 
-    private static ComponentCodec<?> derive(Class<?> type) {
+    private static Codec<?> derive(Class<?> type) {
         if (type.isAnnotationPresent(OwnCodec.class)) {
             return ownCodec(type);
         }
@@ -120,12 +127,11 @@ final class Derivation {
         return type.isRecord() ? Codecs.record(type) : Codecs.tagged(type);
     }
 
-    private static ComponentCodec<?> ownCodec(Class<?> type) {
+    private static Codec<?> ownCodec(Class<?> type) {
         try {
             Field field = type.getDeclaredField("CODEC");
             field.setAccessible(true);
-            return (ComponentCodec<?>)
-                    Check.present(field.get(null), "CODEC is initialized before its use");
+            return (Codec<?>) Check.present(field.get(null), "CODEC is initialized before its use");
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(type + " has no static field CODEC", e);
         }

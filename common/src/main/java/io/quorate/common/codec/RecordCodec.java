@@ -21,6 +21,11 @@ public final class RecordCodec<T> implements Codec<T> {
         this.replaced = replaced;
     }
 
+    /// A copy that encodes one component, which is never null, with the given codec.
+    public RecordCodec<T> with(String component, Codec<?> codec) {
+        return with(component, new Containers.NotNull<>(codec));
+    }
+
     /// A copy that encodes one component with the given codec, which also receives its nulls.
     public RecordCodec<T> with(String component, ComponentCodec<?> codec) {
         Map<String, ComponentCodec<?>> more = new HashMap<>(replaced);
@@ -60,11 +65,12 @@ public final class RecordCodec<T> implements Codec<T> {
     private Codec<T> compile() {
         Map<String, ComponentCodec<?>> unused = new HashMap<>(replaced);
         RecordComponent[] components = type.getRecordComponents();
-        ComponentCodec<?>[] codecs = new ComponentCodec<?>[components.length];
+        Object[] codecs = new Object[components.length];
         for (int i = 0; i < codecs.length; i++) {
             ComponentCodec<?> given = unused.remove(components[i].getName());
             ComponentCodec<?> codec = given != null ? given : Derivation.of(components[i]);
-            codecs[i] = codec instanceof RecordCodec<?> nested ? nested.compiled() : codec;
+            Object direct = codec instanceof Containers.NotNull<?> plain ? plain.codec() : codec;
+            codecs[i] = direct instanceof RecordCodec<?> nested ? nested.compiled() : direct;
         }
         Check.that(unused.isEmpty(), "the record has the components %s", unused.keySet());
         return new RecordCompiler<>(type, components, codecs).compile();

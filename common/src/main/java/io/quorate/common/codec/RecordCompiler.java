@@ -17,7 +17,7 @@ import java.lang.reflect.RecordComponent;
 /// `read` is `new Ping(in.getVarLong(), (Peer) codecs[1].read(in))`.
 final class RecordCompiler<T> {
 
-    private static final ClassDesc CODEC = describe(ComponentCodec.class);
+    private static final ClassDesc CODECS = describe(Object[].class);
     private static final ClassDesc WRITER = describe(ByteWriter.class);
     private static final ClassDesc READER = describe(ByteReader.class);
     private static final MethodTypeDesc WRITE =
@@ -27,11 +27,11 @@ final class RecordCompiler<T> {
     private final Class<T> type;
     private final RecordComponent[] components;
     private final Class<?>[] types;
-    private final ComponentCodec<?>[] codecs;
+    private final Object[] codecs;
     private final String name;
 
-    /// @param codecs one for each component
-    RecordCompiler(Class<T> type, RecordComponent[] components, ComponentCodec<?>[] codecs) {
+    /// @param codecs a [Codec] or a [ComponentCodec] for each component
+    RecordCompiler(Class<T> type, RecordComponent[] components, Object[] codecs) {
         this.type = type;
         this.components = components;
         this.codecs = codecs;
@@ -40,7 +40,7 @@ final class RecordCompiler<T> {
         StringBuilder unique = new StringBuilder(type.getName()).append("$$Codec");
         for (int i = 0; i < types.length; i++) {
             types[i] = components[i].getType();
-            unique.append('_').append(directSuffix(i));
+            unique.append('_').append(codecs[i] instanceof Codec ? directSuffix(i) : "Component");
         }
         name = unique.toString();
     }
@@ -49,8 +49,7 @@ final class RecordCompiler<T> {
     Codec<T> compile() {
         Check.that(!Modifier.isPrivate(type.getModifiers()), "the encoded %s is not private", type);
         try {
-            return (Codec<T>)
-                    define().getConstructor(ComponentCodec[].class).newInstance((Object) codecs);
+            return (Codec<T>) define().getConstructor(Object[].class).newInstance((Object) codecs);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("cannot generate the codec of " + type, e);
         }
@@ -76,10 +75,10 @@ final class RecordCompiler<T> {
     private void emitClass(ClassBuilder builder) {
         builder.withFlags(ClassFile.ACC_PUBLIC | ClassFile.ACC_FINAL | ClassFile.ACC_SYNTHETIC)
                 .withInterfaceSymbols(describe(Codec.class))
-                .withField("codecs", CODEC.arrayType(), ClassFile.ACC_PRIVATE | ClassFile.ACC_FINAL)
+                .withField("codecs", CODECS, ClassFile.ACC_PRIVATE | ClassFile.ACC_FINAL)
                 .withMethodBody(
                         "<init>",
-                        signature(void.class, ComponentCodec[].class),
+                        signature(void.class, Object[].class),
                         ClassFile.ACC_PUBLIC,
                         this::emitConstructor)
                 .withMethodBody("write", WRITE, ClassFile.ACC_PUBLIC, this::emitWrite)
@@ -88,7 +87,7 @@ final class RecordCompiler<T> {
 
     private void emitConstructor(CodeBuilder code) {
         code.aload(0).invokespecial(describe(Object.class), "<init>", signature(void.class));
-        code.aload(0).aload(1).putfield(ClassDesc.of(name), "codecs", CODEC.arrayType()).return_();
+        code.aload(0).aload(1).putfield(ClassDesc.of(name), "codecs", CODECS).return_();
     }
 
     private void emitWrite(CodeBuilder code) {
@@ -102,7 +101,7 @@ final class RecordCompiler<T> {
                 if (types[i].isPrimitive()) {
                     code.invokestatic(describe(boxed(i)), "valueOf", signature(boxed(i), types[i]));
                 }
-                code.aload(2).invokeinterface(CODEC, "write", WRITE);
+                code.aload(2).invokeinterface(interfaceOf(i), "write", WRITE);
             } else {
                 code.aload(2).aload(1).invokevirtual(record, accessor, signature(types[i]));
                 code.invokevirtual(WRITER, "put" + suffix, signature(void.class, types[i]));
@@ -117,7 +116,10 @@ final class RecordCompiler<T> {
             String suffix = directSuffix(i);
             if (suffix.isEmpty()) {
                 ClassDesc boxed = describe(boxed(i));
-                loadCodec(code, i).aload(1).invokeinterface(CODEC, "read", READ).checkcast(boxed);
+                loadCodec(code, i)
+                        .aload(1)
+                        .invokeinterface(interfaceOf(i), "read", READ)
+                        .checkcast(boxed);
                 if (types[i].isPrimitive()) {
                     code.invokevirtual(boxed, types[i].getName() + "Value", signature(types[i]));
                 }
@@ -130,7 +132,7 @@ final class RecordCompiler<T> {
 
     private CodeBuilder loadCodec(CodeBuilder code, int component) {
         return code.aload(0)
-                .getfield(ClassDesc.of(name), "codecs", CODEC.arrayType())
+                .getfield(ClassDesc.of(name), "codecs", CODECS)
                 .loadConstant(component)
                 .aaload();
     }
@@ -141,6 +143,10 @@ final class RecordCompiler<T> {
                         && !MethodType.methodType(types[component]).hasWrappers()
                 ? scalar.methodSuffix
                 : "";
+    }
+
+    private ClassDesc interfaceOf(int component) {
+        return describe(codecs[component] instanceof Codec ? Codec.class : ComponentCodec.class);
     }
 
     private Class<?> boxed(int component) {
