@@ -36,7 +36,7 @@ final class DependencyMatrixTest {
     private static final Pattern VARIABLE = Pattern.compile("\\$[a-z]+");
     private static final String DEFAULT_USE = "INSERT INTO b.t (n) VALUES (2); TABLE b.t";
     private static final String CLEAN_UP =
-            "DROP PUBLICATION IF EXISTS p; DROP SCHEMA b CASCADE; DROP SCHEMA a CASCADE";
+            "RESET ROLE; DROP PUBLICATION IF EXISTS p; DROP SCHEMA b CASCADE; DROP SCHEMA a CASCADE";
 
     private static final String SURVIVORS =
             """
@@ -71,9 +71,12 @@ final class DependencyMatrixTest {
                 PostgresConnection postgres = server.connect();
                 QuorateSource quorate = QuorateSource.overNothing()) {
             List<Answer.Source> both = List.of(postgres, quorate);
-            require("CREATE ROLE ann SUPERUSER; CREATE ROLE bob SUPERUSER; CREATE SCHEMA c", both);
+            require(
+                    "CREATE ROLE ann SUPERUSER; CREATE ROLE bob SUPERUSER; CREATE SCHEMA c",
+                    both,
+                    differences);
             for (Pair pair : selected(pairs())) {
-                require(pair.setup(), both);
+                require(pair.setup(), both, differences);
                 for (String statement : pair.statements()) {
                     List<String> expected = outcome(statement, pair, postgres);
                     List<String> actual = outcome(statement, pair, quorate);
@@ -87,7 +90,7 @@ final class DependencyMatrixTest {
                                                 without(expected, actual)));
                     }
                 }
-                require(CLEAN_UP, both);
+                require(CLEAN_UP, both, differences);
             }
         }
         assertThat(String.join("\n", differences)).isEmpty();
@@ -195,11 +198,15 @@ final class DependencyMatrixTest {
         return lines;
     }
 
-    private static void require(String script, List<Answer.Source> databases) {
-        databases.forEach(database ->
-                assertThat(run(script, database))
-                        .as("%s on %s", script, database)
-                        .isInstanceOf(Answer.Rows.class));
+    private static void require(
+            String script, List<Answer.Source> databases, List<String> differences) {
+        for (Answer.Source database : databases) {
+            if (run(script, database) instanceof Answer.Failure failure) {
+                differences.add(
+                        "%s on %s: %s"
+                                .formatted(script, database.getClass().getSimpleName(), failure));
+            }
+        }
     }
 
     /// Returns the first failure, or else the last answer.

@@ -3,13 +3,11 @@ package io.quorate.sql.ddl.resolve;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.Label;
 import io.quorate.sql.catalog.part.CheckDescriptor;
-import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Constraint;
@@ -318,21 +316,5 @@ public final class UserTypes {
                 return name;
             }
         }
-    }
-
-    /// The columns of arrays of a type, then those of the type itself.
-    public static List<ColumnDescriptor> columnsOf(TypeDescriptor type, TableDescriptor table) {
-        List<ColumnDescriptor> found = new ArrayList<>();
-        for (ColumnDescriptor column : table.visibleColumns()) {
-            if (column.type().oid() == type.arrayOid() || column.domain() == type.arrayOid()) {
-                found.add(column);
-            }
-        }
-        for (ColumnDescriptor column : table.visibleColumns()) {
-            if (column.domain() == type.oid() || column.type().oid() == type.oid()) {
-                found.add(column);
-            }
-        }
-        return found;
     }
 }

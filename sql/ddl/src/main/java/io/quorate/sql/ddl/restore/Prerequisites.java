@@ -251,7 +251,7 @@ final class Prerequisites {
         }
     }
 
-    /// For the kinds without rules of their own: a live object with the same name serves.
+    /// For the kinds without rules of their own: a live object with the same name serves, or else it is restored.
     private void resolveByName(CatalogObject.InSchema object, boolean isRequired) {
         CatalogObject now = source.isOwnPast() ? live.object(object.oid()) : null;
         now =
@@ -262,7 +262,9 @@ final class Prerequisites {
         if (now != null) {
             use(object.oid(), now.oid());
         } else if (isRequired) {
-            throw absent(object.noun(), object.schema(), object.name());
+            settled.add(object.oid());
+            missing = missing.with(object);
+            addNeedsOf(object, true);
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.reference.Reference;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -17,8 +18,8 @@ public final class Oids {
 
     public static final long PG_CLASS = 1259;
     public static final long PG_CONSTRAINT = 2606;
-    public static final long PG_ATTRDEF = 2604;
-    public static final long PG_REWRITE = 2618;
+    public static final long PG_ATTRDEF = Reference.DEFAULT;
+    public static final long PG_REWRITE = Reference.RULE;
 
     public static final long HEAP = 2;
     public static final long BTREE = 403;
