@@ -42,10 +42,11 @@ public final class DependFamily {
     private static void dependencies(Schema schema, Definitions definitions, RowSet rows) {
         DependencyGraph graph = new DependencyGraph(schema);
         List<Dependency> edges = new ArrayList<>();
+        ListedTable.all(schema).forEach(listed -> edges.addAll(graph.of(asTable(listed))));
         schema.all().stream()
                 .filter(object -> !(object instanceof TableDescriptor))
                 .forEach(object -> edges.addAll(graph.of(object)));
-        ListedTable.all(schema).forEach(listed -> edges.addAll(graph.of(asTable(listed))));
+
         for (TableDescriptor table : schema.tables()) {
             edges.addAll(
                     graph.toPrimaryKey(
