@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +19,16 @@ import org.junit.jupiter.api.Test;
 /// What every source file keeps to.
 class SourceTest {
     private static final int LINES_MAX = 1000;
+    private static final int FOLDER_FILES_MAX = 28;
+
+    /// Folders with a higher limit. Promised types cannot move, and the cases of a sealed type must share a package.
+    private static final Map<Path, Integer> LARGER_FOLDERS =
+            Map.of(
+                    Path.of("region/src/main/java/io/quorate/region/api"),
+                    36,
+                    Path.of("sql/catalog/src/main/java/io/quorate/sql/catalog"),
+                    32);
+
     private static final Pattern LEFT_OPEN =
             Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X|HA" + "CK)\\b");
 
@@ -87,6 +99,22 @@ class SourceTest {
             }
         }
         assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void noFolderHasTooManyFiles() {
+        Path root = Code.root();
+        Map<Path, Integer> files = new TreeMap<>();
+        for (Path file : Code.sources()) {
+            files.merge(root.relativize(file).getParent(), 1, Integer::sum);
+        }
+
+        assertThat(files.entrySet())
+                .as("folders to split by subject")
+                .filteredOn(folder ->
+                        folder.getValue()
+                                > LARGER_FOLDERS.getOrDefault(folder.getKey(), FOLDER_FILES_MAX))
+                .isEmpty();
     }
 
     @Test
