@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// One node, over all its restarts. It keeps its directory and its port.
@@ -67,10 +68,16 @@ final class EmbeddedNode {
 
     /// In a new cluster it returns only once the other nodes start too.
     void start() {
+        start(new CompletableFuture<>());
+    }
+
+    /// @param aborted ends the wait for the other nodes when it completes
+    void start(CompletableFuture<?> aborted) {
         NodeThreads threads =
                 new NodeThreads(
                         new MachineTasks(
                                 shared.turns(), cause -> halt(id, "broken invariant", cause)));
+        aborted.thenRun(threads::abortStart);
         FaultyNetwork.Port network = shared.network().port(id, threads);
         MachineEnv plain = MachineEnv.of(id, directory, network, shared.turns(), this::halt);
         Env env =

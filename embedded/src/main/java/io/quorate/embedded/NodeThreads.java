@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// The threads of one run of a node. They can be paused together, and ended after the node has closed.
@@ -17,6 +18,11 @@ final class NodeThreads implements Tasks {
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private volatile CountDownLatch running = new CountDownLatch(0);
     private volatile boolean ended;
+
+    /// The thread that starts the node.
+    private final Thread starter = Thread.currentThread();
+
+    private volatile boolean isStartAborted;
 
     /// Unwinds a thread that outlives its node.
     private static final class Ended extends Error {
@@ -68,8 +74,18 @@ final class NodeThreads implements Tasks {
         }
     }
 
+    /// Makes the thread that starts the node throw at its next wait.
+    void abortStart() {
+        isStartAborted = true;
+        LockSupport.unpark(starter);
+    }
+
     /// Holds a thread of this node while it is paused.
     void checkpoint() {
+        if (isStartAborted && Thread.currentThread() == starter) {
+            isStartAborted = false;
+            throw new Ended();
+        }
         if ((!ended && !isPaused()) || !threads.contains(Thread.currentThread())) {
             return;
         }

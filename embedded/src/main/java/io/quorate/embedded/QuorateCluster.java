@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -250,8 +251,7 @@ public final class QuorateCluster implements AutoCloseable {
         faults.lostReplies.set(0);
         heal();
         nodes.stream().filter(EmbeddedNode::isUp).forEach(EmbeddedNode::resume);
-        // The nodes of a new cluster wait for each other.
-        inParallel(nodes.stream().filter(node -> !node.isUp()).toList(), EmbeddedNode::start);
+        startTogether(nodes.stream().filter(node -> !node.isUp()).toList());
         nodes.forEach(this::awaitAnswer);
     }
 
@@ -319,6 +319,27 @@ public final class QuorateCluster implements AutoCloseable {
             LockSupport.parkNanos(POLL_NANOS);
         }
         throw new IllegalStateException("cannot " + goal + " within a minute", last);
+    }
+
+    /// Starts nodes, which wait for each other. Once a majority has failed, the last one stops waiting.
+    private static void startTogether(List<EmbeddedNode> down) {
+        List<Throwable> failures = new CopyOnWriteArrayList<>();
+        CompletableFuture<Boolean> aborted = new CompletableFuture<>();
+        inParallel(
+                down,
+                node -> {
+                    try {
+                        node.start(aborted);
+                    } catch (RuntimeException | Error failure) {
+                        failures.add(failure);
+                        if (failures.size() > NODES / 2) {
+                            aborted.complete(true);
+                        }
+                    }
+                });
+        if (!failures.isEmpty()) {
+            throw new IllegalStateException(failures.getFirst());
+        }
     }
 
     private static void inParallel(List<EmbeddedNode> targets, Consumer<EmbeddedNode> action) {
