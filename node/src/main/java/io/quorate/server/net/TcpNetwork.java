@@ -273,7 +273,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
         try {
             return new CallResult.Answered<>(target.handler().handle(node, request));
         } catch (RuntimeException failure) {
-            log.error("handler failed service={}", service.name(), failure);
+            if (!Cancellation.isCauseOf(failure)) {
+                log.error("handler failed service={}", service.name(), failure);
+            }
             return new CallResult.NoAnswer<>(String.valueOf(failure));
         }
     }
