@@ -159,15 +159,23 @@ public final class Cascade {
 
     private List<Dependency> dependentsOf(CommentTarget address) {
         List<Dependency> edges = new ArrayList<>(graph.to(address));
-        if (named.contains(address)
-                && graph.holderOf(address) instanceof TableDescriptor table
-                && table.primary().oid() == address.objectOid()) {
+        if (graph.holderOf(address) instanceof TableDescriptor table
+                && table.primary().oid() == address.objectOid()
+                && (named.contains(address) || losesIncludedColumn(table))) {
             edges.addAll(
                     graph.toPrimaryKey(
                             table, query -> session.definitions().reliesOnKey(query, table)));
         }
         edges.sort(NEWEST_FIRST);
         return edges;
+    }
+
+    /// Whether an INCLUDE column of the primary key is dropped. The views that group by the key need not read that column.
+    private boolean losesIncludedColumn(TableDescriptor table) {
+        return table.primary().includedIds().stream()
+                .anyMatch(id ->
+                        visited.contains(
+                                new CommentTarget(CommentTarget.RELATION, table.oid(), id)));
     }
 
     /// Oids grow with time. Triggers are listed with their tables.

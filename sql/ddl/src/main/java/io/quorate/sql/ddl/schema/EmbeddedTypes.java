@@ -50,6 +50,9 @@ public final class EmbeddedTypes {
         if (changed instanceof TypeDescriptor.DomainType) {
             return;
         }
+        if (type.hasKnownFields()) {
+            CompositeBounds.requireReadable(type, session);
+        }
         for (TableDescriptor user : users) {
             TableDescriptor table =
                     Check.present(changes.known().table(user.oid()), "it is locked");
@@ -104,7 +107,7 @@ public final class EmbeddedTypes {
     }
 
     /// A type with another one in the place of `part`, be it the type itself, its elements or a field's.
-    private static SqlType substituted(SqlType type, SqlType part, SqlType replacement) {
+    static SqlType substituted(SqlType type, SqlType part, SqlType replacement) {
         if (type.sameTypeAs(part)) {
             return replacement.withTypmod(type.typmod());
         }

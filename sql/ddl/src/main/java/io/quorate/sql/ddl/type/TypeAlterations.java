@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.type;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CatalogObject;
@@ -67,13 +68,18 @@ public final class TypeAlterations {
                     ErrorCode.WRONG_OBJECT_TYPE,
                     "\"" + alter.name().last() + "\" is not a composite type");
         }
-        CompositeType changed = type;
         for (AttributeAction action : alter.actions()) {
-            changed = altered(changed, action, session);
+            CompositeType changed = altered(current(type, session), action, session);
+            if (!changed.equals(current(type, session))) {
+                EmbeddedTypes.replace(changed, session);
+            }
         }
-        if (changed != type) {
-            EmbeddedTypes.replace(changed, session);
-        }
+    }
+
+    private static CompositeType current(CompositeType type, DdlSession session) {
+        return (CompositeType)
+                Check.present(
+                        session.changes().known().type(type.oid()), "it outlives its attributes");
     }
 
     private static CompositeType altered(
@@ -108,13 +114,15 @@ public final class TypeAlterations {
                     session.notice("00000", missing(type, drop.attribute()) + ", skipping");
                     return type;
                 }
-                SqlType.Field field = fields.remove(require(index, type, drop.attribute()));
-                changed = type.withDomain(field.number(), 0);
+                SqlType.Field field = fields.get(require(index, type, drop.attribute()));
                 Cascade.drop(
                         new CommentTarget(
                                 CommentTarget.RELATION, type.relationOid(), field.number()),
                         drop.cascade(),
                         session);
+                // The cascade may have removed further attributes.
+                changed = current(type, session);
+                fields = changed.fields();
             }
             case AttributeAction.AlterType alter -> {
                 int index = require(indexOf(type, alter.attribute()), type, alter.attribute());
