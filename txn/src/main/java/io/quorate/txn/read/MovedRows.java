@@ -3,7 +3,6 @@ package io.quorate.txn.read;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.tso.api.Timestamp;
-// have one commit
 import io.quorate.txn.call.ValueBudget;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the times at which a locking cursor must search for rows whose keys have vanished.
 ///
-/// A change of the primary key is stored as a delete and an insert, with no link between them. Both
+/// A change of the primary key is stored as a delete and an insert, with no link between them. Both have one commit
 /// timestamp, so the row is among those that the deleting commit wrote.
 public final class MovedRows {
     /// Each commit costs the cursor a run of its query. Beyond these limits, one run covers all commits.
