@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
@@ -33,6 +34,7 @@ public final class QueryRedirection {
                 changes.known().referrersOf(holderOf(from), RoutineDescriptor.class)) {
             if (routine.body() instanceof RoutineDescriptor.Standard body
                     && body.isBound()
+                    && !followsByItself(routine.schema(), from, to)
                     && body.uses().stream().anyMatch(use -> use.object() == from.oid())) {
                 List<StoredQuery> statements =
                         body.statements().stream()
@@ -47,7 +49,8 @@ public final class QueryRedirection {
         for (Derived reader :
                 Derived.of(changes.known().referrersOf(holderOf(from), Relation.class).stream())) {
             StoredQuery query = Sources.redirected(reader.query(), from, to);
-            if (query.equals(reader.query())) {
+            if (query.equals(reader.query())
+                    || followsByItself(reader.relation().schema(), from, to)) {
                 continue;
             }
             if (reader.relation() instanceof ViewDescriptor view) {
@@ -60,6 +63,14 @@ public final class QueryRedirection {
                                 .build());
             }
         }
+    }
+
+    /// Whether `TemporaryQueries` has redirected the objects of a schema already.
+    private static boolean followsByItself(String schema, Relation from, Relation to) {
+        return Schema.isTemporary(schema)
+                && from instanceof TablePart
+                && to instanceof TableDescriptor
+                && from.oid() == to.oid();
     }
 
     private static void redirectPolicies(Relation from, Relation to, SchemaTransaction changes) {

@@ -764,6 +764,7 @@ public final class SchemaTransaction {
                 object instanceof CatalogObject.InSchema member
                         ? member.schema()
                         : object.name())) {
+            temporary.queries().note(object, this::known);
             temporary.change(change);
         } else {
             changeIn(catalog().databaseOfTable(object.oid(), temporary.database()), change);

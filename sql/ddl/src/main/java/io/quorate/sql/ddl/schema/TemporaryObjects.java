@@ -34,6 +34,7 @@ public final class TemporaryObjects {
     private final LongSupplier ids;
     private final String namespace;
     private final Set<Long> written = new TreeSet<>();
+    private final TemporaryQueries queries = new TemporaryQueries();
     private volatile State committed = NOTHING;
     private volatile State current = NOTHING;
     private @Nullable Picture picture;
@@ -136,10 +137,18 @@ public final class TemporaryObjects {
         }
         Picture last = picture;
         if (last == null || last.shared() != shared || last.objects() != objects) {
-            last = new Picture(shared, objects, shared.schemaWith(database, objects));
+            last =
+                    new Picture(
+                            shared,
+                            objects,
+                            queries.redirected(shared.schemaWith(database, objects), objects));
             picture = last;
         }
         return last.whole();
+    }
+
+    TemporaryQueries queries() {
+        return queries;
     }
 
     void change(UnaryOperator<SchemaObjects> change) {
@@ -239,6 +248,7 @@ public final class TemporaryObjects {
             committed = current;
         }
         current = committed;
+        queries.retain(current.objects());
         if (current == NOTHING) {
             picture = null;
         }

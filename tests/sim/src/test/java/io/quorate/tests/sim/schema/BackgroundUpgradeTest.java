@@ -185,6 +185,24 @@ final class BackgroundUpgradeTest {
         assertThat(isConverted(client)).isFalse();
     }
 
+    /// The conversion numbers a partition's columns anew, and cannot see the temporary objects of other sessions.
+    @Test
+    void temporaryObjectsKeepTheirColumns() {
+        Connection client = upgraded(TABLE);
+        client.run(
+                "CREATE TEMP VIEW v AS SELECT id, k FROM p_1; CREATE FUNCTION pg_temp.f() RETURNS bigint RETURN (SELECT sum(id) FROM p_1)");
+        String sums = "SELECT sum(id), pg_temp.f() FROM v";
+        assertThat(client.query("BEGIN; ALTER TABLE p DETACH PARTITION p_1; " + sums))
+                .isEqualTo("25|25");
+        client.run("ROLLBACK");
+        assertThat(isConverted(client)).isFalse();
+        await(() -> isConverted(client));
+        assertThat(client.query(sums)).isEqualTo("25|25");
+        assertThat(client.query("ALTER TABLE p RENAME id TO key; " + sums)).isEqualTo("25|25");
+        client.run("ALTER VIEW v RENAME TO w; DELETE FROM w WHERE id = 1");
+        assertThat(client.query("SELECT sum(key) FROM p_1")).isEqualTo("24");
+    }
+
     @Test
     void thePastStaysReadable() {
         Connection client = upgraded(TABLE);
