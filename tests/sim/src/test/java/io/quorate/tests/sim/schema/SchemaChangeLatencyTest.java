@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.LinkQuality;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,8 @@ final class SchemaChangeLatencyTest {
                 scenario.machine(node).diskSpeed(new DiskSpeed(1, 1, 0));
             }
             scenario.world.network().quality(new LinkQuality(1, 1, 0, 0, 0, 0));
+            // Syncs and messages that are under way still have the old speed.
+            scenario.world.runFor(Duration.ofMillis(10));
             int table = 0;
             for (Scenario.Connection gateway : gateways) {
                 assertThat(migrationNanos(scenario, gateway, ++table))

@@ -3,6 +3,7 @@ package io.quorate.tests.sim.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,20 +63,21 @@ final class UnannouncedChangesTest {
         behind.run("SET statement_forwarding = off; BEGIN");
         var update = behind.start("UPDATE p SET n = n + f()");
         scenario.world.runFor(Duration.ofMillis(80));
-        commitUnannounced();
+        commitOverCutLink();
         assertThat(update.isDone()).isTrue();
         assertThat(behind.query("SELECT n FROM p")).isEqualTo("12");
     }
 
     private void commitUnannounced(String migration) {
         admin.run("BEGIN; " + migration);
-        commitUnannounced();
+        assertThat(commitOverCutLink().isDone()).as("the announcement has ended").isFalse();
     }
 
-    private void commitUnannounced() {
+    /// The commit returns once the gateway behind the link has read the catalog by itself.
+    private Promise<String> commitOverCutLink() {
         scenario.world.network().cut(new NodeId(2), new NodeId(3));
         var commit = admin.start("COMMIT");
         scenario.world.runFor(Duration.ofMillis(80));
-        assertThat(commit.isDone()).as("the announcement has ended").isFalse();
+        return commit;
     }
 }
