@@ -6,12 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Tag;
+import io.quorate.common.env.Network.Service;
 import io.quorate.embedded.QuorateCluster;
 import io.quorate.embedded.junit.QuorateTest;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -119,6 +125,33 @@ class ManualJavaTest {
                 ResultSet rows = connection.createStatement().executeQuery("TABLE item");
                 assertTrue(rows.next());
             }
+        }
+    }
+
+    sealed interface CacheRequest {
+        Service<CacheRequest, Reply> SERVICE =
+                new Service<>(
+                        "cache",
+                        Codecs.versioned(1, CacheRequest.class),
+                        Codecs.versioned(1, Reply.class));
+
+        @Tag(1)
+        record Count() implements CacheRequest {}
+
+        @Tag(2)
+        record Evict(List<Long> tables) implements CacheRequest {}
+
+        record Reply(int entries) {}
+    }
+
+    @Test
+    void theMessagesOfTheGuideNeedNoCodec() {
+        for (CacheRequest request :
+                List.of(new CacheRequest.Count(), new CacheRequest.Evict(List.of(1L, 2L)))) {
+            var codec = CacheRequest.SERVICE.requests();
+            ByteWriter out = new ByteWriter();
+            codec.write(request, out);
+            assertThat(codec.read(new ByteReader(out.intoSlice()))).isEqualTo(request);
         }
     }
 }
