@@ -54,6 +54,7 @@ class SourceTest {
                     "FromBinder",
                     "Targets",
                     "ViewTargets",
+                    "TemporaryQueries",
                     "RowWriter",
                     "CopyStatements",
                     "ListedTable",
