@@ -1,0 +1,83 @@
+#!/usr/bin/env bash
+# An application's rows and statements: one client on the leading node of three processes, against PostgreSQL with two
+# synchronous standbys. Prints Markdown, with progress on stderr, and fails if the two answer differently.
+#
+#   bench/application.sh          measures; about five minutes
+#   bench/application.sh load     only loads the tables, into the servers at NODE_PORTS and PG_PORTS
+#   bench/application.sh print    prints statements of each kind, with literals
+#
+#   KINDS                 names from bench/application/*.sql, by default all
+#   MODES                 literals (the simple protocol), jdbc (pgjdbc's prepared statements), by default both
+#   EARLY_SECONDS=45      the load that Quorate has had since its restart when the first measurement begins,
+#   WARM_SECONDS=200      and when the second begins
+#   MEASURE_SECONDS=30    the length of the second; the first takes a third of it
+#   PASSES=N              runs each kind N times in each mode instead, without a warm-up
+#   SHRINK=1              divides the tables' sizes
+#   SEED=1                with LOAD=no, by default a new one
+#
+#   POSTGRES=yes          or no, for Quorate alone
+#   QUORATE=COMMAND       the build to measure
+#   NODE_PORTS="1 2 3"    uses these running Quorate nodes, in the order of their ids, without a restart, and
+#   PG_PORTS=1            this running PostgreSQL: on 127.0.0.1, with user `quorate` and DATABASE=quorate. Loading
+#                         replaces the workload's tables there, and measuring resets pg_stat_statements
+#   LOAD=yes              or no, if the running servers have the same rows from an earlier run
+#   PGJDBC=JAR            by default the one in the local Maven repository
+#
+# Needs Debian's postgresql-15, python3, a JDK 25, and Maven for the first build.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+. server/src/dist/libexec/jvm.sh
+
+refuse() { echo "application.sh: $*" >&2; exit 2; }
+
+action=${1:-measure}
+postgres=${POSTGRES:-yes}
+load=${LOAD:-yes}
+running=${NODE_PORTS:-}
+[[ $# -le 1 && $action =~ ^(measure|load|print)$ ]] || refuse "the argument is load or print; the head of this file lists the variables"
+[[ $postgres =~ ^(yes|no)$ && $load =~ ^(yes|no)$ ]] || refuse "POSTGRES and LOAD are yes or no"
+if [[ $action = load || $action = measure && $load = no ]]; then
+  [[ $running && ($postgres = no || ${PG_PORTS:-}) ]] || refuse "load and LOAD=no need NODE_PORTS, and PG_PORTS or POSTGRES=no"
+fi
+jdk=$(find_java javac) || refuse "a JDK 25 or later is needed; set JAVA_HOME"
+
+TOPOLOGY=three
+. bench/servers.sh
+version=$(sed -n 's|.*<pgjdbc.version>\(.*\)</pgjdbc.version>|\1|p' pom.xml)
+pgjdbc=${PGJDBC:-$HOME/.m2/repository/org/postgresql/postgresql/$version/postgresql-$version.jar}
+if [[ ! -r $pgjdbc && ! ${PGJDBC:-} ]]; then "$quorate" --version >/dev/null; fi # the first build fetches it
+[ -r "$pgjdbc" ] || refuse "there is no $pgjdbc; set PGJDBC to pgjdbc's jar"
+
+classes=target/bench-application/$(cat bench/application/*.java | cksum | cut -d ' ' -f 1)
+if [ ! -d "$classes" ]; then
+  "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -cp "$pgjdbc" -d "$work/classes" bench/application/*.java
+  mkdir -p "${classes%/*}"
+  mv "$work/classes" "$classes"
+fi
+client() { # step; without C2, which would compete with the servers for CPU
+  "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn64m -Duser.timezone=UTC -Dstdout.encoding=UTF-8 \
+    -cp "$classes:$pgjdbc" Application "$1" bench/application
+}
+
+if [ "$action" = print ]; then client print; exit; fi
+if [ -z "$running" ]; then
+  client print >/dev/null # checks the variables before any server starts
+  start_quorate
+  export NODE_PORTS="$q_port $((q_port + 1)) $((q_port + 2))"
+fi
+if [ "$postgres" = no ]; then
+  unset PG_PORTS
+elif [ -z "${PG_PORTS:-}" ]; then
+  start_postgres
+  export PG_PORTS=$pg_port
+fi
+
+if [ "$load" = yes ]; then
+  SECONDS=0
+  client load
+  echo "Loaded in $SECONDS s" >&2
+fi
+if [ "$action" = measure ]; then
+  if [ -z "$running" ]; then restart_quorate; fi
+  client statements
+fi

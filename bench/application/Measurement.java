@@ -1,0 +1,146 @@
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+
+/// Runs the statements on Quorate, and repeats them on PostgreSQL, which must answer the same.
+///
+/// A pass runs each kind once in each mode, in random order. Until it is warm, Quorate runs alone:
+/// PostgreSQL's turns would give the JIT extra time, and the JIT would slow PostgreSQL down.
+final class Measurement {
+    private static final int PASSES_PER_ROUND = 3;
+
+    /// PostgreSQL repeats all writes of the warm-up, and one in this many reads.
+    private static final int WARM_UP_READ_SAMPLE = 10;
+
+    /// One execution of a kind. The seed determines its statements.
+    record Sample(Workload.Kind kind, Client.Mode mode, long seed, Client.Outcome outcome) {}
+
+    private final Workload workload;
+    private final Settings settings;
+    private final Server quorate;
+    private final Optional<Server> postgres;
+    private final SplittableRandom random;
+
+    Measurement(Workload workload, Settings settings, Server quorate, Optional<Server> postgres) {
+        this.workload = workload;
+        this.settings = settings;
+        this.quorate = quorate;
+        this.postgres = postgres;
+        random = new SplittableRandom(settings.seed());
+    }
+
+    void run() throws SQLException {
+        boolean timed = settings.passes() == 0;
+        if (timed) {
+            warmUp();
+        }
+        followLeader("measuring");
+        quorate.resetPlanning();
+        List<Sample> ours = new ArrayList<>();
+        List<Sample> theirs = new ArrayList<>();
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.measureSeconds());
+        for (int done = 0;
+                timed ? System.nanoTime() < end : done < settings.passes();
+                done += PASSES_PER_ROUND) {
+            List<Sample> round =
+                    passes(
+                            timed
+                                    ? PASSES_PER_ROUND
+                                    : Math.min(PASSES_PER_ROUND, settings.passes() - done));
+            ours.addAll(round);
+            theirs.addAll(repeat(round));
+        }
+        String title = timed ? "Warm, after " + settings.warmSeconds() + " s" : "Without a warm-up";
+        new Report(settings, ours, theirs).print(title, quorate.planning());
+    }
+
+    private void warmUp() throws SQLException {
+        long start = System.nanoTime();
+        List<Sample> before = runUntil(start, settings.earlySeconds());
+        quorate.resetPlanning();
+        List<Sample> early =
+                runUntil(System.nanoTime(), Math.ceilDiv(settings.measureSeconds(), 3));
+        Server.Planning planning = quorate.planning();
+        List<Sample> after = runUntil(start, settings.warmSeconds());
+        catchUp(before);
+        new Report(settings, early, repeat(early))
+                .print("After " + settings.earlySeconds() + " s", planning);
+        catchUp(after);
+    }
+
+    private List<Sample> runUntil(long startNanos, int seconds) throws SQLException {
+        followLeader("warming up");
+        List<Sample> samples = new ArrayList<>();
+        do {
+            samples.addAll(passes(1));
+        } while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(seconds));
+        return samples;
+    }
+
+    private void followLeader(String phase) throws SQLException {
+        System.err.println(
+                "Quorate: "
+                        + phase
+                        + " on port "
+                        + quorate.followLeader(workload.tables().keySet()));
+    }
+
+    private List<Sample> passes(int count) throws SQLException {
+        List<Sample> samples = new ArrayList<>();
+        List<Workload.Kind> kinds = new ArrayList<>(settings.kinds());
+        for (int pass = 0; pass < count; pass++) {
+            for (Client.Mode mode : settings.modes()) {
+                Collections.shuffle(kinds, random);
+                for (Workload.Kind kind : kinds) {
+                    samples.add(execute(quorate, kind, mode, random.nextLong()));
+                }
+            }
+        }
+        return samples;
+    }
+
+    private void catchUp(List<Sample> samples) throws SQLException {
+        repeat(
+                samples.stream()
+                        .filter(sample ->
+                                sample.kind().writes() || sample.seed() % WARM_UP_READ_SAMPLE == 0)
+                        .toList());
+    }
+
+    private List<Sample> repeat(List<Sample> samples) throws SQLException {
+        if (postgres.isEmpty()) {
+            return List.of();
+        }
+        List<Sample> repeated = new ArrayList<>();
+        for (Sample ours : samples) {
+            Sample theirs = execute(postgres.get(), ours.kind(), ours.mode(), ours.seed());
+            if (ours.outcome().hash() != theirs.outcome().hash()
+                    || ours.outcome().rows() != theirs.outcome().rows()) {
+                List<Sql> statements = new Generator(workload, ours.seed()).statements(ours.kind());
+                throw new IllegalStateException(
+                        "%s, %s: Quorate's %d rows differ from PostgreSQL's %d: %s"
+                                .formatted(
+                                        ours.kind().name(),
+                                        ours.mode(),
+                                        ours.outcome().rows(),
+                                        theirs.outcome().rows(),
+                                        statements.stream().map(Sql::withLiterals).toList()));
+            }
+            repeated.add(theirs);
+        }
+        return repeated;
+    }
+
+    private Sample execute(Server server, Workload.Kind kind, Client.Mode mode, long seed)
+            throws SQLException {
+        return new Sample(
+                kind,
+                mode,
+                seed,
+                server.client(mode).run(new Generator(workload, seed).statements(kind)));
+    }
+}
