@@ -10,7 +10,8 @@ import io.quorate.sql.api.CopyOutSource;
 
 /// The part of a conversation in which rows travel as COPY data.
 final class CopyFlow {
-    private static final int FLUSH_BYTES = 64 * 1024;
+    /// With the row that exceeds it, the buffer usually still fits one write of 64 KiB.
+    private static final int FLUSH_BYTES = 56 * 1024;
 
     private final ConnectionIo io;
     private final ReplyWriter reply;
@@ -66,13 +67,16 @@ final class CopyFlow {
     /// Sends all rows and returns the command tag.
     String send(CopyOutSource source) {
         reply.copyResponse('H', source.binary(), source.columnCount());
-        for (ByteSlice piece = source.next(); piece != null; piece = source.next()) {
-            reply.copyData(piece);
-            if (reply.buffer().length() >= FLUSH_BYTES) {
-                io.send(reply.buffer());
-            }
+        while (source.nextWhile(this::buffer)) {
+            io.send(reply.buffer());
         }
         reply.bare('c');
         return source.tag();
+    }
+
+    /// Returns whether the buffer has room for more.
+    private boolean buffer(ByteSlice piece) {
+        reply.copyData(piece);
+        return reply.buffer().length() < FLUSH_BYTES;
     }
 }

@@ -7,11 +7,16 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.stream.LongStream;
 
 /// A growing buffer with a write position at its end. Not safe for several threads.
 public final class ByteWriter {
     private static final VarHandle LONGS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    private static final long[] POWERS_OF_TEN =
+            LongStream.iterate(1, power -> power * 10).limit(19).toArray();
+    private static final byte[] HEX_DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     private byte[] array;
     private int length;
@@ -98,20 +103,60 @@ public final class ByteWriter {
             putRaw(Long.toString(value).getBytes(StandardCharsets.US_ASCII));
             return;
         }
-        reserve(20);
-        long rest = Math.abs(value);
-        int digits = 1;
-        for (long bound = 10; digits < 19 && rest >= bound; bound *= 10) {
+        if (value < 0) {
+            putByte('-');
+        }
+        putDigits(Math.abs(value), 1);
+    }
+
+    /// A number that is not negative in decimal digits, with leading zeros up to a width of 1 to 19.
+    public void putDigits(long value, int widthMin) {
+        int digits = widthMin;
+        while (digits < POWERS_OF_TEN.length && value >= POWERS_OF_TEN[digits]) {
             digits++;
         }
-        if (value < 0) {
-            array[length++] = '-';
+        reserve(digits);
+        long rest = value;
+        int at = length + digits;
+        for (; at - length >= 2; at -= 2) {
+            long higher = rest / 100;
+            setTwoDigits(at - 2, (int) (rest - higher * 100));
+            rest = higher;
         }
-        for (int i = length + digits - 1; i >= length; i--) {
-            array[i] = (byte) ('0' + rest % 10);
-            rest /= 10;
+        if (at > length) {
+            array[length] = (byte) ('0' + rest);
         }
         length += digits;
+    }
+
+    /// A separator, then a number from 0 to 99 in two digits.
+    public void putTwoDigits(char separator, int value) {
+        reserve(3);
+        array[length] = (byte) separator;
+        setTwoDigits(length + 1, value);
+        length += 3;
+    }
+
+    private void setTwoDigits(int position, int value) {
+        int tens = value / 10;
+        array[position] = (byte) ('0' + tens);
+        array[position + 1] = (byte) ('0' + value - tens * 10);
+    }
+
+    /// The last digits of a number in lower-case hexadecimal.
+    public void putHex(long value, int digits) {
+        reserve(digits);
+        long rest = value;
+        for (int at = length + digits - 1; at >= length; at--) {
+            array[at] = HEX_DIGITS[(int) rest & 0xf];
+            rest >>>= 4;
+        }
+        length += digits;
+    }
+
+    /// The text in UTF-8, without its length.
+    public void putUtf8(String text) {
+        putRaw(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /// The bytes alone, without their length.
@@ -159,6 +204,11 @@ public final class ByteWriter {
     /// What was written so far, without a copy: nothing may be written any more.
     public ByteSlice intoSlice() {
         return ByteSlice.wrap(array, 0, length);
+    }
+
+    /// What was written so far, decoded as UTF-8.
+    public String toUtf8() {
+        return new String(array, 0, length, StandardCharsets.UTF_8);
     }
 
     public byte[] toByteArray() {

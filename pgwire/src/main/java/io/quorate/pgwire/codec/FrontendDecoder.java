@@ -269,8 +269,10 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
 
     /// Strict UTF-8; PostgreSQL's error for anything else.
     static String utf8(ByteSlice bytes) throws MalformedMessage {
-        if (bytes.isAscii()) {
-            return bytes.toUtf8();
+        // Lenient decoding is much faster, and leaves U+FFFD in place of invalid bytes.
+        String text = bytes.toUtf8();
+        if (text.indexOf(0xfffd) < 0) {
+            return text;
         }
         try {
             return StandardCharsets.UTF_8

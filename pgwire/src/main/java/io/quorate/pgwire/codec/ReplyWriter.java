@@ -238,7 +238,7 @@ public final class ReplyWriter {
     }
 
     private void string(String text) {
-        out.putRaw(ByteSlice.utf8(text));
+        out.putUtf8(text);
         out.putByte(0);
     }
 

@@ -43,15 +43,22 @@ public sealed interface TypeDescriptor extends CatalogObject.InSchema {
         }
 
         public @Nullable Label label(String text) {
-            return labels.stream()
-                    .filter(label -> label.text().equals(text))
-                    .findFirst()
-                    .orElse(null);
+            for (Label label : labels) {
+                if (label.text().equals(text)) {
+                    return label;
+                }
+            }
+            return null;
         }
 
         /// The label that a value stands for.
         public @Nullable Label label(long order) {
-            return labels.stream().filter(label -> label.order() == order).findFirst().orElse(null);
+            for (Label label : labels) {
+                if (label.order() == order) {
+                    return label;
+                }
+            }
+            return null;
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.quorate.sql.decimal;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -14,6 +15,9 @@ public final class Decimals {
     public static final int INTEGER_DIGITS_MAX = 131_072;
 
     public static final int SCALE_MAX = 16_383;
+
+    /// So many digits always fit a long.
+    public static final int LONG_DIGITS = 18;
 
     /// A text up to this length is converted without a look at its digits.
     private static final int SHORT_LENGTH = 100;
@@ -90,6 +94,48 @@ public final class Decimals {
             number = number << Byte.SIZE | (unscaled.get(i) & 0xff);
         }
         return BigDecimal.valueOf(number, scale);
+    }
+
+    /// Appends the stored form: the scale, and the counted bytes that [#of] takes.
+    public static void store(BigDecimal value, ByteWriter out) {
+        out.putVarInt(value.scale());
+        if (value.precision() > LONG_DIGITS) {
+            out.putBytes(ByteSlice.wrap(value.unscaledValue().toByteArray()));
+            return;
+        }
+        long unscaled = unscaled(value);
+        int bytes =
+                (Long.SIZE - Long.numberOfLeadingZeros(unscaled < 0 ? ~unscaled : unscaled))
+                                / Byte.SIZE
+                        + 1;
+        out.putByte(bytes);
+        for (int i = bytes - 1; i >= 0; i--) {
+            out.putByte((int) (unscaled >> (i * Byte.SIZE)));
+        }
+    }
+
+    /// Appends the text of [BigDecimal#toPlainString].
+    public static void print(BigDecimal value, ByteWriter out) {
+        int scale = value.scale();
+        if (value.precision() > LONG_DIGITS || scale < 0 || scale > LONG_DIGITS) {
+            out.putUtf8(value.toPlainString());
+            return;
+        }
+        if (value.signum() < 0) {
+            out.putByte('-');
+        }
+        long digits = Math.abs(unscaled(value));
+        long unit = Math.powExact(10L, scale);
+        out.putDigits(digits / unit, 1);
+        if (scale > 0) {
+            out.putByte('.');
+            out.putDigits(digits % unit, scale);
+        }
+    }
+
+    /// The digits of a value that has at most [#LONG_DIGITS], without making a `BigInteger`.
+    public static long unscaled(BigDecimal value) {
+        return value.scaleByPowerOfTen(value.scale()).longValue();
     }
 
     /// On a 64-bit JVM with compressed references.

@@ -44,17 +44,37 @@ public sealed interface Json {
     record Text(String value) implements Json {
         @Override
         public long heapBytes() {
-            return 56L + value.length();
+            return JsonMemory.SCALAR + value.length();
         }
     }
 
     /// @param depth the levels of containers, this one included
-    record Array(List<Json> elements, long heapBytes, int depth) implements Json {}
+    record Array(List<Json> elements, long heapBytes, int depth) implements Json {
+        @Override
+        public boolean equals(java.lang.@Nullable Object other) {
+            return other instanceof Json.Array that && elements.equals(that.elements);
+        }
+
+        @Override
+        public int hashCode() {
+            return elements.hashCode();
+        }
+    }
 
     /// @param members in the order of [#compareKeys]
     record Object(Map<String, Json> members, long heapBytes, int depth) implements Json {
         public @Nullable Json get(String key) {
             return members.get(key);
+        }
+
+        @Override
+        public boolean equals(java.lang.@Nullable Object other) {
+            return other instanceof Json.Object that && members.equals(that.members);
+        }
+
+        @Override
+        public int hashCode() {
+            return members.hashCode();
         }
     }
 
@@ -70,10 +90,10 @@ public sealed interface Json {
 
     /// 53200 or 54000 if the statement has no memory for it.
     static Json of(List<Json> elements) {
-        long bytes = 80;
+        long bytes = JsonMemory.ARRAY;
         int depth = 0;
         for (Json element : elements) {
-            bytes += 6 + element.heapBytes();
+            bytes += JsonMemory.ELEMENT + element.heapBytes();
             depth = Math.max(depth, element.depth());
         }
         JsonMemory.count(bytes);
@@ -85,12 +105,12 @@ public sealed interface Json {
         List<String> keys = new ArrayList<>(members.keySet());
         keys.sort(Json::compareKeys);
         Map<String, Json> sorted = LinkedHashMap.newLinkedHashMap(keys.size());
-        long bytes = 160;
+        long bytes = JsonMemory.OBJECT;
         int depth = 0;
         for (String key : keys) {
             Json value = Check.present(members.get(key), "a member has a value");
             sorted.put(key, value);
-            bytes += 88 + key.length() + value.heapBytes();
+            bytes += JsonMemory.MEMBER + key.length() + value.heapBytes();
             depth = Math.max(depth, value.depth());
         }
         JsonMemory.count(bytes);
@@ -128,7 +148,7 @@ public sealed interface Json {
     }
 
     /// About what it takes on the heap, in constant time. A part that occurs twice counts twice, so this also bounds the
-    /// work of a walk over it.
+    /// work of a walk over it. A stored container counts as if it were decoded.
     long heapBytes();
 
     /// 0 for a scalar.

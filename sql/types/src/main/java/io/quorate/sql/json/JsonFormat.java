@@ -1,110 +1,179 @@
 package io.quorate.sql.json;
 
+import io.quorate.common.bytes.ByteSearch;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.decimal.Decimals;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.Map;
 
-/// Values of `jsonb` as text.
+/// Values of `jsonb` as text. A stored container is printed from its bytes.
 public final class JsonFormat {
     private static final int INDENT = 4;
 
-    /// A long string is counted after each so many characters.
-    private static final int COUNTED_CHARACTERS = 1 << 16;
-
-    private final StringBuilder out;
+    private final ByteWriter out;
+    private final int start;
     private final boolean pretty;
 
-    private JsonFormat(StringBuilder out, boolean pretty) {
+    private JsonFormat(ByteWriter out, boolean pretty) {
         this.out = out;
+        this.start = out.length();
         this.pretty = pretty;
     }
 
     /// `{"a": [1, 2]}`, as the output function has it.
     public static String format(Json json) {
-        StringBuilder out = new StringBuilder();
+        byte[] stored = JsonBytes.undecoded(json);
+        ByteWriter out = new ByteWriter(stored == null ? 32 : stored.length + stored.length / 2);
+        write(json, out);
+        return out.toUtf8();
+    }
+
+    /// Appends the text of [#format] in UTF-8.
+    public static void write(Json json, ByteWriter out) {
         new JsonFormat(out, false).append(json, 0);
-        return out.toString();
     }
 
     /// `jsonb_pretty`: each element on a line of its own.
     public static String pretty(Json json) {
-        StringBuilder out = new StringBuilder();
+        ByteWriter out = new ByteWriter();
         new JsonFormat(out, true).append(json, 0);
-        return out.toString();
+        return out.toUtf8();
     }
 
     /// A string in quotes.
     public static void quote(String text, StringBuilder out) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            if (i % COUNTED_CHARACTERS == COUNTED_CHARACTERS - 1) {
-                JsonMemory.count(3L * out.length());
-            }
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\b' -> out.append("\\b");
-                case '\f' -> out.append("\\f");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    if (c < ' ') {
-                        out.append("\\u00").append(HexFormat.of().toHexDigits((byte) c));
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
+        JsonMemory.count(3L * text.length());
+        int at = JsonStrings.plainEnd(text, 0);
+        out.append('"').append(text.substring(0, at));
+        while (at < text.length()) {
+            int end = JsonStrings.plainEnd(text, at + 1);
+            out.append(escape(text.charAt(at))).append(text, at + 1, end);
+            JsonMemory.count(3L * out.length());
+            at = end;
         }
         out.append('"');
+    }
+
+    void quote(byte[] utf8, int from, int to) {
+        count(to - from);
+        out.putByte('"');
+        for (int at = from; at < to; ) {
+            int end = ByteSearch.controlOr('"', '\\', utf8, at, to);
+            out.putRaw(utf8, at, end - at);
+            if (end < to) {
+                out.putUtf8(escape((char) utf8[end]));
+                count(0);
+            }
+            at = end + 1;
+        }
+        out.putByte('"');
+    }
+
+    private void quote(String text) {
+        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+        quote(utf8, 0, utf8.length);
+    }
+
+    private static String escape(char c) {
+        return switch (c) {
+            case '"' -> "\\\"";
+            case '\\' -> "\\\\";
+            case '\b' -> "\\b";
+            case '\f' -> "\\f";
+            case '\n' -> "\\n";
+            case '\r' -> "\\r";
+            case '\t' -> "\\t";
+            default -> "\\u00" + HexFormat.of().toHexDigits((byte) c);
+        };
     }
 
     private void append(Json json, int depth) {
+        byte[] stored = JsonBytes.undecoded(json);
+        if (stored != null) {
+            append(new JsonCursor(stored), depth);
+            return;
+        }
         switch (json) {
-            case Json.Null none -> out.append("null");
-            case Json.Bool bool -> out.append(bool.value());
-            case Json.Number number -> out.append(number.value().toPlainString());
-            case Json.Text text -> quote(text.value(), out);
+            case Json.Null _ -> out.putUtf8("null");
+            case Json.Bool bool -> out.putUtf8(Boolean.toString(bool.value()));
+            case Json.Number number -> Decimals.print(number.value(), out);
+            case Json.Text text -> quote(text.value());
             case Json.Array array -> {
-                out.append('[');
-                Iterator<Json> elements = array.elements().iterator();
-                while (elements.hasNext()) {
-                    line(depth + 1);
-                    append(elements.next(), depth + 1);
-                    separate(elements);
+                out.putByte('[');
+                int index = 0;
+                for (Json element : array.elements()) {
+                    beginPart(index++, depth + 1);
+                    append(element, depth + 1);
                 }
                 line(depth);
-                out.append(']');
+                out.putByte(']');
             }
             case Json.Object object -> {
-                out.append('{');
-                Iterator<Map.Entry<String, Json>> members = object.members().entrySet().iterator();
-                while (members.hasNext()) {
-                    Map.Entry<String, Json> member = members.next();
-                    line(depth + 1);
-                    quote(member.getKey(), out);
-                    out.append(": ");
+                out.putByte('{');
+                int index = 0;
+                for (Map.Entry<String, Json> member : object.members().entrySet()) {
+                    beginPart(index++, depth + 1);
+                    quote(member.getKey());
+                    colon();
                     append(member.getValue(), depth + 1);
-                    separate(members);
                 }
                 line(depth);
-                out.append('}');
+                out.putByte('}');
             }
         }
     }
 
-    private void separate(Iterator<?> rest) {
-        if (rest.hasNext()) {
-            out.append(pretty ? "," : ", ");
+    private void append(JsonCursor in, int depth) {
+        int tag = in.nextByte();
+        switch (tag) {
+            case JsonBytes.NULL -> out.putUtf8("null");
+            case JsonBytes.FALSE -> out.putUtf8("false");
+            case JsonBytes.TRUE -> out.putUtf8("true");
+            case JsonBytes.NUMBER -> Decimals.print(Decimals.fit(in.number()), out);
+            case JsonBytes.TEXT -> in.quoteTo(this);
+            default -> {
+                boolean isObject = tag == JsonBytes.OBJECT;
+                out.putByte(isObject ? '{' : '[');
+                int size = in.count();
+                for (int i = 0; i < size; i++) {
+                    beginPart(i, depth + 1);
+                    if (isObject) {
+                        in.quoteTo(this);
+                        colon();
+                    }
+                    append(in, depth + 1);
+                }
+                line(depth);
+                out.putByte(isObject ? '}' : ']');
+            }
         }
+    }
+
+    private void colon() {
+        out.putByte(':');
+        out.putByte(' ');
+    }
+
+    private void beginPart(int index, int depth) {
+        if (index > 0) {
+            out.putByte(',');
+            if (!pretty) {
+                out.putByte(' ');
+            }
+        }
+        line(depth);
     }
 
     private void line(int depth) {
-        JsonMemory.count(3L * out.length());
+        count(0);
         if (pretty) {
-            out.append('\n').repeat(' ', depth * INDENT);
+            out.putByte('\n');
+            out.putUtf8(" ".repeat(depth * INDENT));
         }
+    }
+
+    private void count(long comingBytes) {
+        JsonMemory.count(3 * (comingBytes + out.length() - start));
     }
 }

@@ -139,7 +139,7 @@ final class JsonReader<T> {
 
     private void advance() {
         start = end;
-        while (start < text.length() && " \t\n\r".indexOf(text.charAt(start)) >= 0) {
+        while (start < text.length() && isBlank(text.charAt(start))) {
             start++;
         }
         end = start;
@@ -148,7 +148,7 @@ final class JsonReader<T> {
             return;
         }
         char first = text.charAt(start);
-        if ("{}[],:".indexOf(first) >= 0) {
+        if (isPunctuation(first)) {
             token = Token.PUNCTUATION;
             end++;
         } else if (first == '"') {
@@ -216,6 +216,14 @@ final class JsonReader<T> {
             at++;
         }
         return at;
+    }
+
+    private static boolean isBlank(char c) {
+        return c == ' ' || c == '\n' || c == '\t' || c == '\r';
+    }
+
+    private static boolean isPunctuation(char c) {
+        return c == ',' || c == ':' || c == '{' || c == '}' || c == '[' || c == ']';
     }
 
     private static boolean isDigit(char c) {

@@ -43,12 +43,10 @@ public final class JsonSearch {
 
     /// As `->>` shows it: strings without quotes, null for JSON's null.
     public static @Nullable String text(@Nullable Json json) {
-        return switch (json) {
-            case null -> null;
-            case Json.Null none -> null;
-            case Json.Text text -> text.value();
-            default -> JsonFormat.format(json);
-        };
+        if (json instanceof Json.Text text) {
+            return text.value();
+        }
+        return json == null || json instanceof Json.Null ? null : JsonFormat.format(json);
     }
 
     /// `?`: a key of an object, or a string in an array or by itself.
@@ -75,7 +73,12 @@ public final class JsonSearch {
 
     private static boolean containerHolds(Json whole, Json part) {
         if (whole instanceof Json.Array array && part instanceof Json.Array wanted) {
-            return wanted.elements().stream().allMatch(element -> holds(array, element));
+            for (Json element : wanted.elements()) {
+                if (!holds(array, element)) {
+                    return false;
+                }
+            }
+            return true;
         }
         if (whole instanceof Json.Object object && part instanceof Json.Object wanted) {
             for (Map.Entry<String, Json> member : wanted.members().entrySet()) {
@@ -90,7 +93,12 @@ public final class JsonSearch {
     }
 
     private static boolean holds(Json.Array array, Json wanted) {
-        return array.elements().stream().anyMatch(element -> innerContains(element, wanted));
+        for (Json element : array.elements()) {
+            if (innerContains(element, wanted)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean innerContains(Json value, Json wanted) {

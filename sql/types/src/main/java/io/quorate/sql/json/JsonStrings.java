@@ -25,9 +25,15 @@ final class JsonStrings {
 
     /// @param from where the opening quote stands
     String read(int from) {
+        at = plainEnd(text, from + 1);
+        if (at < text.length() && text.charAt(at) == '"') {
+            return text.substring(from + 1, at++);
+        }
         out.setLength(0);
+        if (unescape) {
+            out.append(text, from + 1, at);
+        }
         highSurrogate = NONE;
-        at = from + 1;
         while (true) {
             requireMore(from);
             char c = text.charAt(at);
@@ -48,6 +54,17 @@ final class JsonStrings {
         requireComplete();
         at++;
         return unescape ? out.toString() : text.substring(from + 1, at - 1);
+    }
+
+    /// The index of the next quote, backslash or control character, or the text's length.
+    static int plainEnd(String text, int from) {
+        for (int i = from; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || c == '"' || c == '\\') {
+                return i;
+            }
+        }
+        return text.length();
     }
 
     private void escape(int from) {

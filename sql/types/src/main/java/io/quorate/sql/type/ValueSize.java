@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.json.Json;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// How large a single value may become. PostgreSQL allows 1 GiB, and a process for each session; here all sessions
@@ -57,14 +58,22 @@ public final class ValueSize {
         if (value instanceof String text) {
             return text.length();
         }
-        if (value == null || value instanceof Long) {
+        if (value == null
+                || value instanceof Long
+                || value instanceof Boolean
+                || value instanceof UUID) {
             return 0;
         }
+        if (value instanceof Json json) {
+            return json.heapBytes();
+        }
+        if (value instanceof Sized sized) {
+            return sized.heapBytes();
+        }
         return switch (value) {
-            case Sized sized -> sized.heapBytes();
             case ByteSlice bytes -> bytes.length();
             case BitString bits -> bits.length() / Byte.SIZE;
-            case Json json -> json.heapBytes();
+
             case List<?> record -> ofRecord(record);
             default -> 0;
         };

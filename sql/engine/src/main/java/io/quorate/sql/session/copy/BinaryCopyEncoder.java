@@ -2,9 +2,8 @@ package io.quorate.sql.session.copy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
-import org.jspecify.annotations.Nullable;
 
-/// Writes rows in PostgreSQL's binary format: a signature, flags and the length of an extension, then
+/// The two ends of PostgreSQL's binary format: a signature, flags and the length of an extension, then
 /// for each row the number of its fields and each with its length, -1 for NULL, and -1 at the end.
 public final class BinaryCopyEncoder {
     static final ByteSlice SIGNATURE =
@@ -19,19 +18,6 @@ public final class BinaryCopyEncoder {
         out.putRaw(SIGNATURE);
         out.putInt(0);
         out.putInt(0);
-        return out.toSlice();
-    }
-
-    /// @param fields each in its type's binary form; null for NULL
-    public static ByteSlice row(@Nullable ByteSlice[] fields) {
-        ByteWriter out = new ByteWriter(64);
-        out.putShort(fields.length);
-        for (ByteSlice field : fields) {
-            out.putInt(field == null ? -1 : field.length());
-            if (field != null) {
-                out.putRaw(field);
-            }
-        }
         return out.toSlice();
     }
 

@@ -1,91 +1,133 @@
 package io.quorate.sql.session.copy;
 
+import io.quorate.common.bytes.ByteSearch;
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes rows as lines.
-public final class CopyEncoder {
-    private final CopyOptions options;
-    private final List<String> columns;
-    private final StringBuilder line = new StringBuilder(256);
+/// Writes rows as lines. Each value is printed into the line, and rewritten only if it needs escapes or quotes.
+final class CopyEncoder {
+    private static final byte[] END_MARKER = {'\\', '.'};
 
-    public CopyEncoder(CopyOptions options, List<String> columns) {
+    private final CopyOptions options;
+    private final List<OutputColumn> columns;
+    private final SessionFormat format;
+    private final byte[] nullText;
+    private final boolean[] forceQuote;
+    private final ByteWriter line = new ByteWriter(256);
+
+    CopyEncoder(CopyOptions options, List<OutputColumn> columns, SessionFormat format) {
         this.options = options;
         this.columns = columns;
+        this.format = format;
+        nullText = options.nullText().getBytes(StandardCharsets.UTF_8);
+        forceQuote = new boolean[columns.size()];
+        for (int i = 0; i < forceQuote.length; i++) {
+            forceQuote[i] = options.quotes(columns.get(i).name());
+        }
     }
 
     /// The line with the columns' names.
-    public ByteSlice header() {
-        return row(columns.toArray(new String[0]), false);
+    ByteSlice header() {
+        return line(columns.stream().map(OutputColumn::name).toArray(), true);
     }
 
-    /// One row's line; null for NULL.
-    public ByteSlice row(@Nullable String[] fields) {
-        return row(fields, true);
+    ByteSlice row(@Nullable Object[] values) {
+        return line(values, false);
     }
 
-    private ByteSlice row(@Nullable String[] fields, boolean mayForceQuotes) {
-        line.setLength(0);
-        for (int i = 0; i < fields.length; i++) {
+    private ByteSlice line(@Nullable Object[] values, boolean isHeader) {
+        line.clear();
+        for (int i = 0; i < values.length; i++) {
             if (i > 0) {
-                line.append(options.delimiter());
+                line.putByte(options.delimiter());
             }
-            String field = fields[i];
-            if (field == null) {
-                line.append(options.nullText());
-            } else if (options.csv()) {
-                csv(field, fields.length == 1, mayForceQuotes && options.quotes(columns.get(i)));
-            } else {
-                text(field);
+            Object value = values[i];
+            if (value == null) {
+                line.putRaw(nullText);
+                continue;
             }
-        }
-        line.append('\n');
-        return options.encoding().encode(line.toString());
-    }
-
-    private void text(String field) {
-        for (int i = 0; i < field.length(); i++) {
-            char c = field.charAt(i);
-            switch (c) {
-                case '\b' -> line.append("\\b");
-                case '\f' -> line.append("\\f");
-                case '\n' -> line.append("\\n");
-                case '\r' -> line.append("\\r");
-                case '\t' -> line.append("\\t");
-                case '\u000b' -> line.append("\\v");
-                case '\\' -> line.append("\\\\");
-                default -> {
-                    if (c == options.delimiter()) {
-                        line.append('\\');
-                    }
-                    line.append(c);
-                }
+            int start = line.length();
+            if (value instanceof String text) {
+                CopyRowSize.countEncoded((long) start + text.length());
+            }
+            TypeText.write(isHeader ? SqlType.TEXT : columns.get(i).type(), value, format, line);
+            CopyRowSize.countEncoded(line.length());
+            if (!options.csv()) {
+                escape(start);
+            } else if ((!isHeader && forceQuote[i]) || needsQuotes(start)) {
+                quote(start);
             }
         }
+        line.putByte('\n');
+        return options.encoding().encode(line);
     }
 
-    private void csv(String field, boolean alone, boolean force) {
-        boolean special =
-                force
-                        || field.equals(options.nullText())
-                        || (alone && field.equals("\\."))
-                        || field.indexOf(options.delimiter()) >= 0
-                        || field.indexOf(options.quote()) >= 0
-                        || field.indexOf('\n') >= 0
-                        || field.indexOf('\r') >= 0;
-        if (!special) {
-            line.append(field);
+    private void escape(int start) {
+        char delimiter = options.delimiter();
+        int first =
+                ByteSearch.controlOr('\\', delimiter, line.backingArray(), start, line.length());
+        if (first == line.length()) {
             return;
         }
-        line.append(options.quote());
-        for (int i = 0; i < field.length(); i++) {
-            char c = field.charAt(i);
-            if (c == options.quote() || c == options.escape()) {
-                line.append(options.escape());
+        byte[] rest = takeFrom(first);
+        for (int at = 0; at < rest.length; ) {
+            int named = "\b\f\n\r\t\013\\".indexOf(rest[at]);
+            if (named >= 0 || rest[at] == delimiter) {
+                line.putByte('\\');
             }
-            line.append(c);
+            line.putByte(named >= 0 ? "bfnrtv\\".charAt(named) : rest[at]);
+            int next = ByteSearch.controlOr('\\', delimiter, rest, at + 1, rest.length);
+            line.putRaw(rest, at + 1, next - at - 1);
+            at = next;
         }
-        line.append(options.quote());
+    }
+
+    private boolean needsQuotes(int start) {
+        byte[] bytes = line.backingArray();
+        int end = line.length();
+        for (int at = start; at < end; at++) {
+            at = ByteSearch.controlOr(options.delimiter(), options.quote(), bytes, at, end);
+            if (at < end
+                    && (bytes[at] == options.delimiter()
+                            || bytes[at] == options.quote()
+                            || bytes[at] == '\n'
+                            || bytes[at] == '\r')) {
+                return true;
+            }
+        }
+        return Arrays.equals(bytes, start, end, nullText, 0, nullText.length)
+                || (columns.size() == 1
+                        && Arrays.equals(bytes, start, end, END_MARKER, 0, END_MARKER.length));
+    }
+
+    private void quote(int start) {
+        byte[] field = takeFrom(start);
+        line.putByte(options.quote());
+        for (int at = 0; at < field.length; ) {
+            if (field[at] == options.quote() || field[at] == options.escape()) {
+                line.putByte(options.escape());
+            }
+            int next =
+                    ByteSearch.controlOr(
+                            options.quote(), options.escape(), field, at + 1, field.length);
+            line.putRaw(field, at, next - at);
+            at = next;
+        }
+        line.putByte(options.quote());
+    }
+
+    /// Removes the end of the line and returns it.
+    private byte[] takeFrom(int start) {
+        byte[] end = Arrays.copyOfRange(line.backingArray(), start, line.length());
+        line.truncate(start);
+        return end;
     }
 }

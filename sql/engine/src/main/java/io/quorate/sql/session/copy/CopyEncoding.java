@@ -1,6 +1,7 @@
 package io.quorate.sql.session.copy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Option;
@@ -38,17 +39,22 @@ public enum CopyEncoding {
     }
 
     String decode(ByteSlice bytes) {
-        String text = bytes.isAscii() ? bytes.toUtf8() : decodeStrictly(bytes);
+        // Lenient decoding is much faster, and leaves U+FFFD in place of invalid bytes.
+        String text = bytes.toUtf8();
+        if (this == UTF8 ? text.indexOf(0xfffd) >= 0 : !bytes.isAscii()) {
+            text = decodeStrictly(bytes);
+        }
         if (text.indexOf('\0') >= 0) {
             throw invalid(0);
         }
         return text;
     }
 
-    ByteSlice encode(String text) {
+    ByteSlice encode(ByteWriter utf8) {
         if (this == UTF8) {
-            return ByteSlice.utf8(text);
+            return utf8.toSlice();
         }
+        String text = utf8.toUtf8();
         CharBuffer in = CharBuffer.wrap(text);
         ByteBuffer out = ByteBuffer.allocate(text.length());
         if (charset.newEncoder().encode(in, out, true).isError()) {

@@ -10,7 +10,6 @@ import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeBinary;
-import io.quorate.sql.type.encoding.TypeText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +20,7 @@ final class CopyOut implements CopyOutSource {
     private final CopyEncoder encoder;
     private final RowSource source;
     private final SessionFormat format;
+    private final ByteWriter tuple = new ByteWriter();
     private boolean headerDue;
     private boolean endDue;
     private long rows;
@@ -33,7 +33,7 @@ final class CopyOut implements CopyOutSource {
         format = session.format();
         this.columns = columns;
         this.source = source;
-        encoder = new CopyEncoder(options, columns.stream().map(OutputColumn::name).toList());
+        encoder = new CopyEncoder(options, columns, format);
         this.options = options;
         headerDue = options.header() || options.binary();
         endDue = options.binary();
@@ -59,7 +59,7 @@ final class CopyOut implements CopyOutSource {
         if (row != null) {
             rows++;
             Cancellation.step();
-            return options.binary() ? binary(row) : text(row);
+            return options.binary() ? binary(row) : encoder.row(row);
         }
         source.close();
         if (endDue) {
@@ -69,34 +69,15 @@ final class CopyOut implements CopyOutSource {
         return null;
     }
 
-    private ByteSlice text(@Nullable Object[] row) {
-        @Nullable String[] fields = new String[row.length];
-        long bytes = 0;
-        for (int i = 0; i < row.length; i++) {
-            Object value = row[i];
-            fields[i] =
-                    value == null ? null : TypeText.encode(columns.get(i).type(), value, format);
-            bytes += ValueSize.estimate(fields[i]);
-            CopyRowSize.count(bytes);
-        }
-        return encoder.row(fields);
-    }
-
     private ByteSlice binary(@Nullable Object[] row) {
-        @Nullable ByteSlice[] fields = new ByteSlice[row.length];
-        long bytes = 0;
+        tuple.clear();
+        tuple.putShort(row.length);
         for (int i = 0; i < row.length; i++) {
-            Object value = row[i];
-            if (value != null) {
-                ByteWriter out = new ByteWriter(16);
-                CopyRowSize.count(bytes + ValueSize.estimate(value));
-                TypeBinary.encode(columns.get(i).type(), value, out, format);
-                fields[i] = out.toSlice();
-                bytes += out.length();
-                CopyRowSize.count(bytes);
-            }
+            CopyRowSize.count(tuple.length() + ValueSize.estimate(row[i]));
+            TypeBinary.encodeField(columns.get(i).type(), row[i], tuple, format);
         }
-        return BinaryCopyEncoder.row(fields);
+        CopyRowSize.count(tuple.length());
+        return tuple.toSlice();
     }
 
     @Override

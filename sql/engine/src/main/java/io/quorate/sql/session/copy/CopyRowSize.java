@@ -13,4 +13,9 @@ public final class CopyRowSize {
     public static void count(long bytes) {
         StatementMemory.need(COPIES * bytes);
     }
+
+    /// As [#count] for a line of output, which never exists as fields or as text.
+    static void countEncoded(long bytes) {
+        StatementMemory.need((COPIES - 2) * bytes);
+    }
 }

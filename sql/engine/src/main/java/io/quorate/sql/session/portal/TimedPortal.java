@@ -8,6 +8,7 @@ import io.quorate.sql.api.CopyOutSource;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -183,6 +184,11 @@ public final class TimedPortal implements QueryPortal {
         @Override
         public @Nullable ByteSlice next() {
             return TimedPortal.this.<@Nullable ByteSlice>timed(rows::next);
+        }
+
+        @Override
+        public boolean nextWhile(Predicate<ByteSlice> sink) {
+            return timed(() -> rows.nextWhile(sink));
         }
 
         @Override

@@ -5,11 +5,11 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
-import java.nio.charset.StandardCharsets;
 
 /// A result column, written in the session's format.
 final class Column implements ResultColumn {
@@ -18,10 +18,12 @@ final class Column implements ResultColumn {
 
     private final SessionScope session;
     private final OutputColumn column;
+    private final boolean dependsOnFormat;
 
     Column(SessionScope session, OutputColumn column) {
         this.session = session;
         this.column = column;
+        dependsOnFormat = TypeText.dependsOnFormat(column.type());
     }
 
     @Override
@@ -57,23 +59,19 @@ final class Column implements ResultColumn {
 
     @Override
     public void writeText(Object value, ByteWriter out) {
-        switch (type().kind()) {
-            case INT2, INT4, INT8 -> out.putDecimal((Long) value);
-            default -> {
-                count(ValueSize.estimate(value), out);
-                byte[] text =
-                        TypeText.encode(type(), value, session.format())
-                                .getBytes(StandardCharsets.UTF_8);
-                count(text.length, out);
-                out.putRaw(text);
-            }
-        }
+        count(ValueSize.estimate(value), out);
+        TypeText.write(type(), value, format(), out);
+        count(0, out);
     }
 
     @Override
     public void writeBinary(Object value, ByteWriter out) {
         count(ValueSize.estimate(value), out);
-        TypeBinary.encode(type(), value, out, session.format());
+        TypeBinary.encode(type(), value, out, format());
+    }
+
+    private SessionFormat format() {
+        return dependsOnFormat ? session.format() : SessionFormat.DEFAULT;
     }
 
     OutputColumn output() {

@@ -6,7 +6,6 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.json.Json;
-import io.quorate.sql.json.JsonBytes;
 import io.quorate.sql.json.path.JsonPath;
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.SqlArray;
@@ -91,10 +90,7 @@ final class RowCodec {
                 out.putByte(BYTES);
                 out.putBytes(bytes);
             }
-            case Json json -> {
-                out.putByte(JSON);
-                JsonBytes.write(json, out);
-            }
+            case Json _ -> stored(JSON, SqlType.JSONB, value, out);
             case JsonPath path -> {
                 out.putByte(PATH);
                 out.putString(path.toString());
@@ -134,7 +130,7 @@ final class RowCodec {
             case TIMETZ -> ValueEncoding.decode(SqlType.TIMETZ, in.getBytes());
             // A copy, or the value would keep its whole block in memory.
             case BYTES -> ByteSlice.wrap(in.getBytes().toByteArray());
-            case JSON -> JsonBytes.read(in);
+            case JSON -> ValueEncoding.decode(SqlType.JSONB, in.getBytes());
             case PATH -> JsonPath.parseStored(in.getString());
             case ARRAY -> getArray(in);
             case RECORD -> getRecord(in);

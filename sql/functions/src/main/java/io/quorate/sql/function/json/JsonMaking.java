@@ -66,14 +66,14 @@ public final class JsonMaking {
 
     private static String text(
             CallContext context, Signature signature, Object value, String separator) {
-        StringBuilder out = new StringBuilder();
+        StringBuilder out = ToJson.bufferFor(new Object[] {value});
         of(context).append(signature.argumentTypes().getFirst(), value, separator, out);
         return out.toString();
     }
 
     private static String arrayText(
             ToJson converter, Signature signature, @Nullable Object[] values) {
-        StringBuilder out = new StringBuilder("[");
+        StringBuilder out = ToJson.bufferFor(values).append('[');
         for (int i = 0; i < values.length; i++) {
             out.append(i == 0 ? "" : ", ");
             converter.append(signature.argumentTypes().get(i), values[i], out);
@@ -84,7 +84,7 @@ public final class JsonMaking {
     private static String objectText(
             ToJson converter, Signature signature, @Nullable Object[] values) {
         checkEven(values, "json_build_object");
-        StringBuilder out = new StringBuilder("{");
+        StringBuilder out = ToJson.bufferFor(values).append('{');
         for (int i = 0; i < values.length; i += 2) {
             Object key = values[i];
             if (key == null) {

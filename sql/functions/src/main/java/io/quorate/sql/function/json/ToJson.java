@@ -1,5 +1,7 @@
 package io.quorate.sql.function.json;
 
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonFormat;
@@ -13,6 +15,7 @@ import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.hstore.Hstore;
 import io.quorate.sql.type.hstore.HstoreCasts;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 record ToJson(SessionFormat format) {
     /// JSON has its dates in the ISO style, whatever the session's.
     ToJson {
-        format = format.withDates(SessionFormat.DateStyle.ISO, format.dateOrder());
+        if (format.dateStyle() != SessionFormat.DateStyle.ISO) {
+            format = format.withDates(SessionFormat.DateStyle.ISO, format.dateOrder());
+        }
     }
 
     Json value(SqlType type, @Nullable Object value) {
@@ -36,9 +41,10 @@ record ToJson(SessionFormat format) {
         }
         return switch (type.kind()) {
             case BOOL -> Json.of((Boolean) value);
-            case INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC -> {
+            case INT2, INT4, INT8 -> new Json.Number(BigDecimal.valueOf((Long) value));
+            case FLOAT4, FLOAT8, NUMERIC -> {
                 String text = text(type, value);
-                yield isNumber(text) ? JsonValues.parse(text) : new Json.Text(text);
+                yield isNumber(text) ? new Json.Number(Decimals.parse(text)) : new Json.Text(text);
             }
             case JSON -> JsonValues.parse((String) value);
             case JSONB -> (Json) value;
@@ -83,6 +89,15 @@ record ToJson(SessionFormat format) {
         return field.name() == null ? "f" + (index + 1) : field.name();
     }
 
+    /// A buffer with room for the text of typical values, so that it seldom has to grow.
+    static StringBuilder bufferFor(@Nullable Object[] values) {
+        return new StringBuilder(
+                (int)
+                        Math.min(
+                                StatementMemory.LARGE_BYTES,
+                                16L * values.length + ValueSize.ofRow(values)));
+    }
+
     /// Appends the text that `json` has for a value: arrays and records without blanks.
     void append(SqlType type, @Nullable Object value, StringBuilder out) {
         append(type, value, ",", out);
@@ -101,7 +116,8 @@ record ToJson(SessionFormat format) {
         }
         switch (type.kind()) {
             case BOOL -> out.append(value);
-            case INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC -> {
+            case INT2, INT4, INT8 -> out.append(((Long) value).longValue());
+            case FLOAT4, FLOAT8, NUMERIC -> {
                 String text = text(type, value);
                 if (isNumber(text)) {
                     out.append(text);
@@ -166,10 +182,15 @@ record ToJson(SessionFormat format) {
     private String text(SqlType type, Object value) {
         String text = TypeText.encode(type, value, format);
         return switch (type.kind()) {
-            case TIMESTAMP -> text.replaceFirst(" ", "T");
-            case TIMESTAMPTZ -> withMinutes(text.replaceFirst(" ", "T"));
+            case TIMESTAMP -> withT(text);
+            case TIMESTAMPTZ -> withMinutes(withT(text));
             default -> text;
         };
+    }
+
+    /// A `T` separates date and time.
+    private static String withT(String text) {
+        return text.endsWith(" BC") ? text.replaceFirst(" ", "T") : text.replace(' ', 'T');
     }
 
     /// The offset always has its minutes: `+02:00`.

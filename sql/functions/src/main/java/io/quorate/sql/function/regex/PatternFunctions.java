@@ -12,7 +12,6 @@ import io.quorate.sql.regex.Matches;
 import io.quorate.sql.regex.Regex;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +54,7 @@ public final class PatternFunctions {
     }
 
     private static boolean likeIgnoringCase(@Nullable Object[] a) {
-        return Like.matches(StringTypes.foldCase(textAt(a, 0)), StringTypes.foldCase(textAt(a, 1)));
+        return Like.matchesIgnoringCase(textAt(a, 0), textAt(a, 1));
     }
 
     private static void regex(Registry registry, String name, String flags, boolean wanted) {

@@ -3,6 +3,7 @@ package io.quorate.sql.function.text;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.StringTypes;
 
 /// `LIKE`: `%` for any characters, `_` for one, `\` before one that means itself.
 public final class Like {
@@ -12,45 +13,96 @@ public final class Like {
     private Like() {}
 
     public static boolean matches(String text, String pattern) {
+        return matches(text, pattern, false);
+    }
+
+    /// `ILIKE`: as [#matches] of both in [StringTypes#foldCase], without a copy of the text.
+    public static boolean matchesIgnoringCase(String text, String pattern) {
+        return matches(text, StringTypes.foldCase(pattern), true);
+    }
+
+    private static boolean matches(String text, String pattern, boolean folds) {
         int textAt = 0;
         int patternAt = 0;
         // Where to go on when the text after the last % does not match here.
         int retryPattern = -1;
         int retryText = -1;
+        String literal = "";
         while (textAt < text.length() || patternAt < pattern.length()) {
-            char p = patternAt < pattern.length() ? pattern.charAt(patternAt) : 0;
-            if (patternAt < pattern.length() && p == '%') {
-                retryPattern = ++patternAt;
+            if (patternAt < pattern.length() && pattern.charAt(patternAt) == '%') {
+                retryPattern = patternAt + 1;
+                if (retryPattern == pattern.length()) {
+                    return true;
+                }
+                literal = literalAt(pattern, retryPattern);
                 retryText = textAt;
-                continue;
+            } else {
+                if (patternAt < pattern.length() && textAt < text.length()) {
+                    char p = pattern.charAt(patternAt);
+                    int wantedAt = p == '\\' ? patternAt + 1 : patternAt;
+                    if (wantedAt >= pattern.length()) {
+                        throw endsInEscape();
+                    }
+                    int wanted = pattern.codePointAt(wantedAt);
+                    int found = text.codePointAt(textAt);
+                    if (p == '_' || wanted == (folds ? Character.toLowerCase(found) : found)) {
+                        textAt += Character.charCount(found);
+                        patternAt = wantedAt + Character.charCount(wanted);
+                        continue;
+                    }
+                }
+                if (retryPattern < 0 || retryText >= text.length()) {
+                    return false;
+                }
+                retryText += Character.charCount(text.codePointAt(retryText));
+                if (textAt - retryText > RETRIED_MIN) {
+                    Cancellation.step();
+                }
             }
-            if (patternAt < pattern.length() && textAt < text.length()) {
-                if (p == '_') {
-                    textAt += Character.charCount(text.codePointAt(textAt));
-                    patternAt++;
-                    continue;
-                }
-                int literalAt = p == '\\' ? patternAt + 1 : patternAt;
-                if (literalAt >= pattern.length()) {
-                    throw endsInEscape();
-                }
-                if (pattern.charAt(literalAt) == text.charAt(textAt)) {
-                    textAt++;
-                    patternAt = literalAt + 1;
-                    continue;
-                }
-            }
-            if (retryPattern < 0 || retryText >= text.length()) {
+            retryText =
+                    folds
+                            ? nextCandidate(text, literal, retryText)
+                            : TextSearch.indexOf(text, literal, retryText);
+            if (retryText < 0) {
                 return false;
-            }
-            retryText += Character.charCount(text.codePointAt(retryText));
-            if (textAt - retryText > RETRIED_MIN) {
-                Cancellation.step();
             }
             textAt = retryText;
             patternAt = retryPattern;
         }
         return true;
+    }
+
+    /// The characters up to the next wildcard or escape.
+    private static String literalAt(String pattern, int from) {
+        for (int i = from; i < pattern.length(); i++) {
+            char c = pattern.charAt(i);
+            if (c == '%' || c == '_' || c == '\\') {
+                return pattern.substring(from, i);
+            }
+        }
+        return pattern.substring(from);
+    }
+
+    /// The next index at which a folded literal may begin, judged by two characters; -1 if there is none.
+    private static int nextCandidate(String text, String literal, int from) {
+        if (literal.length() < 2) {
+            return from;
+        }
+        char first = literal.charAt(0);
+        char second = literal.charAt(1);
+        if (Character.isSurrogate(first) || Character.isSurrogate(second)) {
+            return from;
+        }
+        for (int i = from; i < text.length() - 1; i++) {
+            if (mayFoldTo(text.charAt(i), first) && mayFoldTo(text.charAt(i + 1), second)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private static boolean mayFoldTo(char c, char folded) {
+        return c < 0x80 ? (c | 0x20) == (folded | 0x20) : Character.toLowerCase(c) == folded;
     }
 
     /// The pattern with `\` in the place of another escape character; an empty one means that

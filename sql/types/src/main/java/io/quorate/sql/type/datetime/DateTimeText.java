@@ -1,5 +1,6 @@
 package io.quorate.sql.type.datetime;
 
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SessionFormat.DateOrder;
 import io.quorate.sql.type.SessionFormat.DateStyle;
@@ -20,97 +21,111 @@ import java.util.Locale;
 public final class DateTimeText {
     private DateTimeText() {}
 
-    public static String formatDate(long days, SessionFormat format) {
+    public static void writeDate(long days, SessionFormat format, ByteWriter out) {
         if (!DateTimes.isDateFinite(days)) {
-            return days > 0 ? "infinity" : "-infinity";
+            putInfinity(days, out);
+            return;
         }
         LocalDate date = DateTimes.toLocalDate(days);
-        StringBuilder text = new StringBuilder(13);
-        appendDate(text, date, format);
-        return appendEra(text, date).toString();
+        putDate(date, format, out);
+        putEra(date, out);
     }
 
-    public static String formatTime(long micros) {
-        StringBuilder text = new StringBuilder(15);
-        appendTime(text, micros);
-        return text.toString();
+    public static void writeTime(long micros, ByteWriter out) {
+        int seconds = (int) (micros / DateTimes.MICROS_PER_SECOND);
+        out.putDigits(seconds / 3600, 2);
+        out.putTwoDigits(':', seconds / 60 % 60);
+        out.putTwoDigits(':', seconds % 60);
+        int fraction = (int) (micros - seconds * DateTimes.MICROS_PER_SECOND);
+        if (fraction != 0) {
+            int digits = 6;
+            for (; fraction % 10 == 0; fraction /= 10) {
+                digits--;
+            }
+            out.putByte('.');
+            out.putDigits(fraction, digits);
+        }
     }
 
-    public static String formatTimetz(ZonedTime time) {
-        StringBuilder text = new StringBuilder(21);
-        appendTime(text, time.micros());
-        appendOffset(text, time.offsetSeconds());
-        return text.toString();
+    public static void writeTimetz(ZonedTime time, ByteWriter out) {
+        writeTime(time.micros(), out);
+        writeOffset(time.offsetSeconds(), out);
     }
 
-    public static String formatTimestamp(long micros, SessionFormat format) {
+    public static void writeTimestamp(long micros, SessionFormat format, ByteWriter out) {
         if (!DateTimes.isTimestampFinite(micros)) {
-            return micros > 0 ? "infinity" : "-infinity";
+            putInfinity(micros, out);
+            return;
         }
         LocalDate date = DateTimes.toLocalDate(DateTimes.dayOf(micros));
-        StringBuilder text = new StringBuilder(35);
-        appendDateAndTime(text, date, DateTimes.microsOfDay(micros), format);
-        return appendEra(text, date).toString();
+        putDateAndTime(date, DateTimes.microsOfDay(micros), format, out);
+        putEra(date, out);
     }
 
-    public static String formatTimestamptz(long utcMicros, SessionFormat format) {
+    public static void writeTimestamptz(long utcMicros, SessionFormat format, ByteWriter out) {
         if (!DateTimes.isTimestampFinite(utcMicros)) {
-            return utcMicros > 0 ? "infinity" : "-infinity";
+            putInfinity(utcMicros, out);
+            return;
         }
         long offsetSeconds = DateTimes.offsetSeconds(utcMicros, format.zone());
         long local = utcMicros + offsetSeconds * DateTimes.MICROS_PER_SECOND;
         LocalDate date = DateTimes.toLocalDate(DateTimes.dayOf(local));
-        StringBuilder text = new StringBuilder(35);
-        appendDateAndTime(text, date, DateTimes.microsOfDay(local), format);
+        putDateAndTime(date, DateTimes.microsOfDay(local), format, out);
         if (format.dateStyle() == DateStyle.ISO) {
-            appendOffset(text, offsetSeconds);
+            writeOffset((int) offsetSeconds, out);
         } else {
-            text.append(' ').append(Zones.abbreviation(utcMicros, format.zone()));
+            out.putByte(' ');
+            out.putUtf8(Zones.abbreviation(utcMicros, format.zone()));
         }
-        return appendEra(text, date).toString();
+        putEra(date, out);
     }
 
-    private static void appendDateAndTime(
-            StringBuilder text, LocalDate date, long micros, SessionFormat format) {
+    private static void putInfinity(long sign, ByteWriter out) {
+        out.putUtf8(sign > 0 ? "infinity" : "-infinity");
+    }
+
+    private static void putDateAndTime(
+            LocalDate date, long micros, SessionFormat format, ByteWriter out) {
         if (format.dateStyle() != DateStyle.POSTGRES) {
-            appendDate(text, date, format);
-            appendTime(text.append(' '), micros);
+            putDate(date, format, out);
+            out.putByte(' ');
+            writeTime(micros, out);
             return;
         }
-        String month = date.getMonth().getDisplayName(TextStyle.SHORT, Locale.ROOT);
-        text.append(date.getDayOfWeek().getDisplayName(TextStyle.SHORT, Locale.ROOT)).append(' ');
+        String month = " " + date.getMonth().getDisplayName(TextStyle.SHORT, Locale.ROOT);
+        out.putUtf8(date.getDayOfWeek().getDisplayName(TextStyle.SHORT, Locale.ROOT));
         if (format.dateOrder() == DateOrder.DMY) {
-            appendPadded(text, date.getDayOfMonth(), 2);
-            text.append(' ').append(month);
+            out.putTwoDigits(' ', date.getDayOfMonth());
+            out.putUtf8(month);
         } else {
-            appendPadded(text.append(month).append(' '), date.getDayOfMonth(), 2);
+            out.putUtf8(month);
+            out.putTwoDigits(' ', date.getDayOfMonth());
         }
-        appendTime(text.append(' '), micros);
-        appendPadded(text.append(' '), yearOfEra(date), 4);
+        out.putByte(' ');
+        writeTime(micros, out);
+        out.putByte(' ');
+        out.putDigits(yearOfEra(date), 4);
     }
 
-    private static void appendDate(StringBuilder text, LocalDate date, SessionFormat format) {
-        int year = yearOfEra(date);
-        int month = date.getMonthValue();
-        int day = date.getDayOfMonth();
+    private static void putDate(LocalDate date, SessionFormat format, ByteWriter out) {
         boolean dayFirst = format.dateOrder() == DateOrder.DMY;
         switch (format.dateStyle()) {
             case ISO -> {
-                appendPadded(text, year, 4);
-                appendPadded(text.append('-'), month, 2);
-                appendPadded(text.append('-'), day, 2);
+                out.putDigits(yearOfEra(date), 4);
+                out.putTwoDigits('-', date.getMonthValue());
+                out.putTwoDigits('-', date.getDayOfMonth());
             }
-            case POSTGRES -> appendDate(text, dayFirst, day, month, year, '-');
-            case SQL -> appendDate(text, dayFirst, day, month, year, '/');
-            case GERMAN -> appendDate(text, true, day, month, year, '.');
+            case POSTGRES -> putDate(date, dayFirst, '-', out);
+            case SQL -> putDate(date, dayFirst, '/', out);
+            case GERMAN -> putDate(date, true, '.', out);
         }
     }
 
-    private static void appendDate(
-            StringBuilder text, boolean dayFirst, int day, int month, int year, char between) {
-        appendPadded(text, dayFirst ? day : month, 2);
-        appendPadded(text.append(between), dayFirst ? month : day, 2);
-        appendPadded(text.append(between), year, 4);
+    private static void putDate(LocalDate date, boolean dayFirst, char between, ByteWriter out) {
+        out.putDigits(dayFirst ? date.getDayOfMonth() : date.getMonthValue(), 2);
+        out.putTwoDigits(between, dayFirst ? date.getMonthValue() : date.getDayOfMonth());
+        out.putByte(between);
+        out.putDigits(yearOfEra(date), 4);
     }
 
     /// There is no year 0: the year before 1 is 1 BC.
@@ -118,15 +133,10 @@ public final class DateTimeText {
         return date.getYear() > 0 ? date.getYear() : 1 - date.getYear();
     }
 
-    private static StringBuilder appendEra(StringBuilder text, LocalDate date) {
-        return date.getYear() > 0 ? text : text.append(" BC");
-    }
-
-    private static void appendTime(StringBuilder text, long micros) {
-        appendPadded(text, micros / DateTimes.MICROS_PER_HOUR, 2);
-        appendPadded(text.append(':'), micros / DateTimes.MICROS_PER_MINUTE % 60, 2);
-        appendPadded(text.append(':'), micros / DateTimes.MICROS_PER_SECOND % 60, 2);
-        appendFraction(text, micros % DateTimes.MICROS_PER_SECOND);
+    private static void putEra(LocalDate date, ByteWriter out) {
+        if (date.getYear() <= 0) {
+            out.putUtf8(" BC");
+        }
     }
 
     /// Nothing for zero; no trailing zeros.
@@ -140,13 +150,14 @@ public final class DateTimeText {
         }
     }
 
-    static void appendOffset(StringBuilder text, long offsetSeconds) {
-        long size = Math.abs(offsetSeconds);
-        appendPadded(text.append(offsetSeconds < 0 ? '-' : '+'), size / 3600, 2);
+    static void writeOffset(int offsetSeconds, ByteWriter out) {
+        int size = Math.abs(offsetSeconds);
+        out.putByte(offsetSeconds < 0 ? '-' : '+');
+        out.putDigits(size / 3600, 2);
         if (size % 3600 != 0) {
-            appendPadded(text.append(':'), size / 60 % 60, 2);
+            out.putTwoDigits(':', size / 60 % 60);
             if (size % 60 != 0) {
-                appendPadded(text.append(':'), size % 60, 2);
+                out.putTwoDigits(':', size % 60);
             }
         }
     }

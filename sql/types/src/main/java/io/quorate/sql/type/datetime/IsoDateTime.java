@@ -5,8 +5,8 @@ import java.time.LocalDate;
 import java.time.Month;
 import java.time.Year;
 
-/// Reads dates and timestamps in the one form that programs write, `2004-10-19` and
-/// `2004-10-19 10:23:54.5+02`, which means the same under every `DateStyle`. Every other text, mistakes
+/// Reads dates and timestamps in the forms that programs write, `2004-10-19`, `2004-10-19T10:23:54Z` and
+/// `2004-10-19 10:23:54.5+02`, which mean the same under every `DateStyle`. Every other text, mistakes
 /// included, is [DateTimeParser]'s.
 final class IsoDateTime {
     /// What no date and no timestamp is.
@@ -27,7 +27,7 @@ final class IsoDateTime {
     static long timestamp(String text, boolean hasZone, SessionFormat format) {
         int length = text.length();
         if (length < SECONDS_LENGTH
-                || text.charAt(10) != ' '
+                || (text.charAt(10) != ' ' && text.charAt(10) != 'T')
                 || text.charAt(13) != ':'
                 || text.charAt(16) != ':') {
             return NONE;
@@ -56,17 +56,9 @@ final class IsoDateTime {
             }
             position = end;
         }
-        int offsetHours = 0;
-        boolean hasOffset = position == length - 3;
-        if (hasOffset) {
-            char sign = text.charAt(position);
-            offsetHours = twoDigits(text, position + 1);
-            if (sign != '+' && sign != '-' || offsetHours < 0 || offsetHours > 15) {
-                return NONE;
-            }
-            offsetHours = sign == '-' ? -offsetHours : offsetHours;
-        }
-        if (second < 0 || second > 59 || !hasOffset && position != length) {
+        boolean hasOffset = position < length;
+        long offsetMicros = hasOffset ? offsetMicros(text, position) : 0;
+        if (second < 0 || second > 59 || offsetMicros == NONE) {
             return NONE;
         }
         long local =
@@ -78,9 +70,27 @@ final class IsoDateTime {
         if (!hasZone) {
             return local;
         }
-        return hasOffset
-                ? local - offsetHours * DateTimes.MICROS_PER_HOUR
-                : DateTimes.toUtc(local, format.zone());
+        return hasOffset ? local - offsetMicros : DateTimes.toUtc(local, format.zone());
+    }
+
+    /// `Z`, `+02` or `+02:30` at the end of the text, or [#NONE].
+    private static long offsetMicros(String text, int at) {
+        int length = text.length() - at;
+        char sign = text.charAt(at);
+        if (length == 1 && sign == 'Z') {
+            return 0;
+        }
+        boolean hasMinutes = length == 6 && text.charAt(at + 3) == ':';
+        if ((sign != '+' && sign != '-') || (length != 3 && !hasMinutes)) {
+            return NONE;
+        }
+        int hours = twoDigits(text, at + 1);
+        int minutes = hasMinutes ? twoDigits(text, at + 4) : 0;
+        if (hours < 0 || hours > 15 || minutes < 0 || minutes > 59) {
+            return NONE;
+        }
+        long micros = hours * DateTimes.MICROS_PER_HOUR + minutes * DateTimes.MICROS_PER_MINUTE;
+        return sign == '-' ? -micros : micros;
     }
 
     private static long dateAtStart(String text) {

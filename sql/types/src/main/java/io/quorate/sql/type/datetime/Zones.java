@@ -1,6 +1,7 @@
 package io.quorate.sql.type.datetime;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.ResourceLines;
@@ -108,8 +109,9 @@ public final class Zones {
 
     /// `<-03>+03`: how the zone is called, and how far west of Greenwich it lies.
     private static String posixName(int offsetSeconds) {
-        StringBuilder east = new StringBuilder();
-        DateTimeText.appendOffset(east, offsetSeconds);
+        ByteWriter out = new ByteWriter();
+        DateTimeText.writeOffset(offsetSeconds, out);
+        String east = out.toUtf8();
         String size = east.substring(1);
         return "<" + east + ">" + (offsetSeconds < 0 ? "+" : "-") + size;
     }

@@ -84,15 +84,7 @@ final class ArrayText {
             out.append(element);
             return;
         }
-        out.append('"');
-        for (int i = 0; i < element.length(); i++) {
-            char c = element.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\');
-            }
-            out.append(c);
-        }
-        out.append('"');
+        out.append('"').append(element.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
     }
 
     private static boolean needsQuotes(String element) {
@@ -101,7 +93,12 @@ final class ArrayText {
         }
         for (int i = 0; i < element.length(); i++) {
             char c = element.charAt(i);
-            if ("{},\"\\".indexOf(c) >= 0 || NumberText.isBlank(c)) {
+            if (c == '{'
+                    || c == '}'
+                    || c == ','
+                    || c == '"'
+                    || c == '\\'
+                    || NumberText.isBlank(c)) {
                 return true;
             }
         }
@@ -275,8 +272,9 @@ final class ArrayText {
         if (!quoted && keep == 0) {
             throw malformed("Unexpected \"" + peek() + "\" character.");
         }
-        boolean isNull = !quoted && element.toString().equalsIgnoreCase("null");
-        Object value = isNull ? null : TypeText.decode(elementType, element.toString(), format);
+        String written = element.toString();
+        boolean isNull = !quoted && written.equalsIgnoreCase("null");
+        Object value = isNull ? null : TypeText.decode(elementType, written, format);
         elements.add(value);
         // The list is copied.
         heapBytes += ValueSize.ofElement(value) + 2 * Long.BYTES;

@@ -2,11 +2,11 @@ package io.quorate.sql.type.encoding;
 
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.datetime.DateTimeText;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.math.RoundingMode;
 
 /// Numeric on the wire: count of digit groups, weight of the first, sign, display scale, and the
@@ -35,16 +35,16 @@ final class NumericBinary {
             return;
         }
         BigDecimal decimal = value.toBigDecimal();
-        String digits = groupedDigits(decimal);
+        int[] digits = groups(decimal);
         int groupsAfterPoint = (decimal.scale() + GROUP_DIGITS - 1) / GROUP_DIGITS;
-        int groups = digits.length() / GROUP_DIGITS;
+        int groups = digits.length;
         int weight = groups - groupsAfterPoint - 1;
         int last = groups;
-        while (last > 0 && group(digits, last - 1) == 0) {
+        while (last > 0 && digits[last - 1] == 0) {
             last--;
         }
         int first = 0;
-        while (first < last && group(digits, first) == 0) {
+        while (first < last && digits[first] == 0) {
             first++;
         }
         writer.putShort(last - first);
@@ -52,19 +52,28 @@ final class NumericBinary {
         writer.putShort(decimal.signum() < 0 ? NEGATIVE : POSITIVE);
         writer.putShort(decimal.scale());
         for (int i = first; i < last; i++) {
-            writer.putShort(group(digits, i));
+            writer.putShort(digits[i]);
         }
     }
 
     /// All digits, padded to whole groups on both sides of the point.
-    private static String groupedDigits(BigDecimal decimal) {
+    private static int[] groups(BigDecimal decimal) {
         int padding = Math.floorMod(-decimal.scale(), GROUP_DIGITS);
+        int length = decimal.precision() + padding;
+        int[] groups = new int[Math.ceilDiv(length, GROUP_DIGITS)];
+        if (length <= Decimals.LONG_DIGITS) {
+            long rest = Math.abs(Decimals.unscaled(decimal)) * Math.powExact(10L, padding);
+            for (int i = groups.length - 1; i >= 0; i--) {
+                groups[i] = (int) (rest % (GROUP_MAX + 1));
+                rest /= GROUP_MAX + 1;
+            }
+            return groups;
+        }
         String digits = decimal.unscaledValue().abs() + "0".repeat(padding);
-        return "0".repeat(Math.floorMod(-digits.length(), GROUP_DIGITS)) + digits;
-    }
-
-    private static int group(String digits, int index) {
-        return Integer.parseInt(digits, index * GROUP_DIGITS, (index + 1) * GROUP_DIGITS, 10);
+        for (int i = groups.length - 1, end = length; i >= 0; i--, end -= GROUP_DIGITS) {
+            groups[i] = Integer.parseInt(digits, Math.max(0, end - GROUP_DIGITS), end, 10);
+        }
+        return groups;
     }
 
     static Numeric decode(ByteReader reader) {
@@ -91,10 +100,12 @@ final class NumericBinary {
                 if (scale > Numeric.SCALE_MAX) {
                     throw TypeErrors.invalidBinary("invalid scale in external \"numeric\" value");
                 }
-                BigInteger unscaled = new BigInteger(digits.toString());
+
                 int groupScale = (count - 1 - weight) * GROUP_DIGITS;
                 BigDecimal size =
-                        new BigDecimal(unscaled, groupScale).setScale(scale, RoundingMode.DOWN);
+                        new BigDecimal(digits.toString())
+                                .scaleByPowerOfTen(-groupScale)
+                                .setScale(scale, RoundingMode.DOWN);
                 yield Numeric.of(sign == NEGATIVE ? size.negate() : size);
             }
             default -> throw TypeErrors.invalidBinary("invalid sign in external \"numeric\" value");

@@ -69,7 +69,7 @@ public final class TypeBinary {
             }
             case JSONB -> {
                 writer.putByte(JSONB_VERSION);
-                writer.putRaw(JsonFormat.format((Json) value).getBytes(StandardCharsets.UTF_8));
+                JsonFormat.write((Json) value, writer);
             }
             case BYTEA -> writer.putRaw((ByteSlice) value);
             case INTERVAL -> {
@@ -176,6 +176,12 @@ public final class TypeBinary {
 
     /// 22021 for what is no UTF-8, or holds a zero byte, which no text may.
     public static String utf8(ByteSlice bytes) {
+        // Lenient decoding is much faster, and leaves U+FFFD in place of invalid bytes.
+        String text = bytes.toUtf8();
+        return text.indexOf(0xfffd) < 0 && text.indexOf(0) < 0 ? text : strictUtf8(bytes);
+    }
+
+    private static String strictUtf8(ByteSlice bytes) {
         try {
             String text =
                     StandardCharsets.UTF_8
@@ -246,7 +252,8 @@ public final class TypeBinary {
         }
     }
 
-    private static void encodeField(
+    /// Appends the length and the value, or -1 for NULL.
+    public static void encodeField(
             SqlType type, @Nullable Object value, ByteWriter writer, SessionFormat format) {
         if (value == null) {
             writer.putInt(NULL_LENGTH);

@@ -1,8 +1,10 @@
 package io.quorate.sql.type.encoding;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonFormat;
 import io.quorate.sql.json.JsonPiece;
@@ -27,11 +29,13 @@ import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.numeric.FloatText;
 import io.quorate.sql.type.numeric.MoneyText;
 import io.quorate.sql.type.numeric.NumberText;
+import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.numeric.UnsignedText;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
 import io.quorate.sql.type.value.ValueForms;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -58,12 +62,12 @@ public final class TypeText {
             case JSON -> (String) value;
             case JSONB -> JsonFormat.format((Json) value);
             case BYTEA -> ByteaText.format((ByteSlice) value, format.byteaHex());
-            case DATE -> DateTimeText.formatDate((Long) value, format);
-            case TIME -> DateTimeText.formatTime((Long) value);
             case BIT, VARBIT -> value.toString();
-            case TIMETZ -> DateTimeText.formatTimetz((ZonedTime) value);
-            case TIMESTAMP -> DateTimeText.formatTimestamp((Long) value, format);
-            case TIMESTAMPTZ -> DateTimeText.formatTimestamptz((Long) value, format);
+            case DATE, TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ -> {
+                ByteWriter out = new ByteWriter(40);
+                write(type, value, format, out);
+                yield out.toUtf8();
+            }
             case INTERVAL -> IntervalText.format((Interval) value, format.intervalStyle());
             case ARRAY -> ArrayText.format((SqlArray) value, format);
             case VECTOR -> encodeVector((SqlArray) value, format);
@@ -73,6 +77,55 @@ public final class TypeText {
             case RECORD -> encodeRecord((List<?>) value, format);
             case PSEUDO -> throw noForm(type, "display");
         };
+    }
+
+    /// Appends the text of [#encode] in UTF-8. The common types need no string for it.
+    public static void write(SqlType type, Object value, SessionFormat format, ByteWriter out) {
+        switch (type.kind()) {
+            case BOOL -> out.putByte((Boolean) value ? 't' : 'f');
+            case INT2, INT4, INT8 -> out.putDecimal((Long) value);
+            case TEXT, VARCHAR, BPCHAR, JSON -> out.putUtf8((String) value);
+            case NUMERIC -> writeNumeric((Numeric) value, out);
+            case UUID -> writeUuid((UUID) value, out);
+            case JSONB -> JsonFormat.write((Json) value, out);
+            case DATE -> DateTimeText.writeDate((Long) value, format, out);
+            case TIME -> DateTimeText.writeTime((Long) value, out);
+            case TIMETZ -> DateTimeText.writeTimetz((ZonedTime) value, out);
+            case TIMESTAMP -> DateTimeText.writeTimestamp((Long) value, format, out);
+            case TIMESTAMPTZ -> DateTimeText.writeTimestamptz((Long) value, format, out);
+            default -> out.putUtf8(encode(type, value, format));
+        }
+    }
+
+    /// False if every [SessionFormat] gives the same output for the type, in text and in binary.
+    public static boolean dependsOnFormat(SqlType type) {
+        return switch (type.kind()) {
+            case BOOL, INT2, INT4, INT8, TEXT, VARCHAR, BPCHAR, JSON, NUMERIC, UUID, JSONB -> false;
+            case ARRAY -> type.element() == null || dependsOnFormat(elementOf(type));
+            default -> true;
+        };
+    }
+
+    private static void writeNumeric(Numeric value, ByteWriter out) {
+        if (value.isFinite()) {
+            Decimals.print(value.toBigDecimal(), out);
+        } else {
+            out.putUtf8(value.toString());
+        }
+    }
+
+    private static void writeUuid(UUID value, ByteWriter out) {
+        long high = value.getMostSignificantBits();
+        long low = value.getLeastSignificantBits();
+        out.putHex(high >>> 32, 8);
+        out.putByte('-');
+        out.putHex(high >>> 16, 4);
+        out.putByte('-');
+        out.putHex(high, 4);
+        out.putByte('-');
+        out.putHex(low >>> 48, 4);
+        out.putByte('-');
+        out.putHex(low, 12);
     }
 
     /// Reads a value and fits it to the type's modifier as PostgreSQL's input functions do (a
@@ -225,7 +278,7 @@ public final class TypeText {
                     && body.charAt(i - 1) != '-') {
                 continue;
             }
-            int digit = c < 128 ? Character.digit(c, 16) : -1;
+            int digit = HexFormat.isHexDigit(c) ? HexFormat.fromHexDigit(c) : -1;
             if (digit < 0 || digits == 32) {
                 throw TypeErrors.invalidSyntax(SqlType.UUID, text);
             }

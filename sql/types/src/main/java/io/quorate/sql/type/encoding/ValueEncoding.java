@@ -23,7 +23,6 @@ import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
 import io.quorate.sql.type.value.ValueForms;
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,10 +192,8 @@ public final class ValueEncoding {
                                     : NUMERIC_NEGATIVE_INFINITY);
             return;
         }
-        BigDecimal decimal = value.toBigDecimal();
         writer.putByte(NUMERIC_FINITE);
-        writer.putVarInt(decimal.scale());
-        writer.putBytes(ByteSlice.wrap(decimal.unscaledValue().toByteArray()));
+        Decimals.store(value.toBigDecimal(), writer);
     }
 
     private static Numeric getNumeric(ByteReader reader) {

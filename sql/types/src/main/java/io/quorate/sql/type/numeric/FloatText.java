@@ -21,6 +21,9 @@ public final class FloatText {
             int digits = Math.max(1, DOUBLE_DIGITS + extraFloatDigits);
             return general(new BigDecimal(value), digits);
         }
+        if (isFixedInJava(value)) {
+            return withoutZeroFraction(Double.toString(value));
+        }
         BigDecimal digits = new BigDecimal(Double.toString(value)).stripTrailingZeros();
         BigDecimal shorter = oneDigit(digits);
         if (shorter.doubleValue() == value) {
@@ -37,12 +40,24 @@ public final class FloatText {
             int digits = Math.max(1, FLOAT_DIGITS + extraFloatDigits);
             return general(new BigDecimal(value), digits);
         }
+        if (isFixedInJava(value)) {
+            return withoutZeroFraction(Float.toString(value));
+        }
         BigDecimal digits = new BigDecimal(Float.toString(value)).stripTrailingZeros();
         BigDecimal shorter = oneDigit(digits);
         if (shorter.floatValue() == value) {
             digits = shorter;
         }
         return notation(digits, FLOAT_DIGITS);
+    }
+
+    /// Whether Java prints the value without an exponent, as PostgreSQL does for both types.
+    private static boolean isFixedInJava(double value) {
+        return Math.abs(value) >= 1e-3 && Math.abs(value) < 1e6;
+    }
+
+    private static String withoutZeroFraction(String text) {
+        return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
     }
 
     /// Java prints two digits at least, and so may miss that one would do (4.9E-324 is 5e-324).

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Numbers as text, except the output of floats ([FloatText]).
 public final class NumberText {
-    private static final Pattern DECIMAL =
-            Pattern.compile("[+-]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][+-]?[0-9]++)?");
+
     private static final Pattern FLOAT_NAN = Pattern.compile("(?i)[+-]?nan(\\(\\w*+\\))?");
     private static final long OID_MAX = 0xffff_ffffL;
 
@@ -83,7 +82,7 @@ public final class NumberText {
         if (special != null) {
             return Numeric.of(special.doubleValue());
         }
-        if (!DECIMAL.matcher(number).matches()) {
+        if (!isDecimal(number)) {
             throw TypeErrors.invalidSyntax(SqlType.NUMERIC, text);
         }
         return Numeric.of(Decimals.parse(number));
@@ -95,7 +94,7 @@ public final class NumberText {
         if (special != null) {
             return special;
         }
-        if (!DECIMAL.matcher(number).matches()) {
+        if (!isDecimal(number)) {
             throw TypeErrors.invalidSyntax(SqlType.FLOAT8, text);
         }
         double value = Double.parseDouble(number);
@@ -111,7 +110,7 @@ public final class NumberText {
         if (special != null) {
             return special.floatValue();
         }
-        if (!DECIMAL.matcher(number).matches()) {
+        if (!isDecimal(number)) {
             throw TypeErrors.invalidSyntax(SqlType.FLOAT4, text);
         }
         float value = Float.parseFloat(number);
@@ -119,6 +118,40 @@ public final class NumberText {
             throw outOfRange(number, SqlType.FLOAT4);
         }
         return value;
+    }
+
+    /// An optional sign, digits with an optional point, and an optional exponent.
+    private static boolean isDecimal(String text) {
+        int start = afterSign(text, 0);
+        int at = afterDigits(text, start);
+        boolean hasPoint = at < text.length() && text.charAt(at) == '.';
+        if (hasPoint) {
+            at = afterDigits(text, at + 1);
+        }
+        if (at - start == (hasPoint ? 1 : 0)) {
+            return false;
+        }
+        if (at == text.length()) {
+            return true;
+        }
+        int exponent = afterSign(text, at + 1);
+        return (text.charAt(at) | 0x20) == 'e'
+                && exponent < text.length()
+                && afterDigits(text, exponent) == text.length();
+    }
+
+    private static int afterSign(String text, int at) {
+        return at < text.length() && (text.charAt(at) == '-' || text.charAt(at) == '+')
+                ? at + 1
+                : at;
+    }
+
+    private static int afterDigits(String text, int from) {
+        int at = from;
+        while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
+            at++;
+        }
+        return at;
     }
 
     /// Without the blanks that C's `isspace` knows.
@@ -146,6 +179,9 @@ public final class NumberText {
 
     /// NaN and the infinities in any case, or null.
     private static @Nullable Double specialOf(String text) {
+        if (text.isEmpty() || text.charAt(text.length() - 1) <= '9') {
+            return null;
+        }
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "nan" -> Double.NaN;
             case "inf", "+inf", "infinity", "+infinity" -> Double.POSITIVE_INFINITY;
