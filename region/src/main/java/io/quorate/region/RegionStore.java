@@ -39,6 +39,7 @@ import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.region.internal.maintenance.MaintenanceRequest;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.maintenance.BackgroundChecks;
 import io.quorate.region.maintenance.StoreMaintenance;
 import io.quorate.region.merge.Neighbour;
@@ -49,6 +50,7 @@ import io.quorate.region.replica.DeferredProposals;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
 import io.quorate.region.replica.ReplicaMetrics;
+import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.replica.state.StoreRanges;
@@ -86,7 +88,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     private final Env env;
     private final RaftStore groups;
-    private final StorageEngine engine;
+    private final VersionEngine engine;
     private final RegionStoreOptions options;
     private final ReplicaContext context;
     private volatile KeyGroups keyGroups = KeyGroups.NONE;
@@ -129,14 +131,14 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     public RegionStore(
             Env env,
             RaftStore groups,
-            StorageEngine engine,
+            StorageEngine stored,
             TimestampOracle oracle,
             RegionStoreOptions options,
             RegionFaults faults,
             RowPrograms programs) {
         this.env = env;
         this.groups = groups;
-        this.engine = engine;
+        engine = new VersionEngine(stored);
         this.options = options;
         ranges = new StoreRanges(env.clock(), engine::flush, this::hasAcceptedSnapshot);
         merged = new MergedReplicas(engine, ranges, this::mergedAway);
@@ -147,7 +149,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         monitor = new EngineMonitor(env, engine, groups.diskReserve(), flushLoop::flushSoon);
         throttle = new WriteThrottle(env, monitor::backlog);
         sweepLoop = new SweepLoop(env, replicas::get);
-        reclaimLoop = new ReclaimLoop(env, engine);
+        reclaimLoop = new ReclaimLoop(env, engine, () -> !groups.diskReserve().isLow());
         ColumnCache columnCache =
                 new ColumnCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
         env.metrics().gauge("quorate_region_memo_bytes", columnCache::bytes);
@@ -660,6 +662,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 region.epoch(),
                 region.range());
         EngineBatch records = new EngineBatch();
+        ChangeIndex.delete(engine, region.id());
         RegionRecords.delete(records, region.id());
         engine.write(records);
         ranges.release(region.id());

@@ -43,13 +43,13 @@ class SplitRaceTest extends ReshapedStores {
         await(held::isDone);
 
         split("m", SOURCE);
-        commit("x", "new");
+        commit("y", "new");
         released.complete(true);
         await(reply::isDone);
 
         assertThat(reply.peek()).isInstanceOf(RegionError.EpochNotMatch.class);
         assertThat(cluster.counted("quorate_region_stale_entries_total")).isEqualTo(1);
-        assertThat(read("x")).isEqualTo("new");
+        assertThat(read("x")).isEqualTo("old");
     }
 
     private void holdWriterAtSnapshot(String method) {

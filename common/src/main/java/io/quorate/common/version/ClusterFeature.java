@@ -56,6 +56,7 @@ public enum ClusterFeature {
     BOUND_BODIES(4, "a routine with a bound body"),
     AUTOMATIC_PARTITION_UPGRADE(4, "the automatic conversion of partitions"),
     EXTENSION_OWNERS(4, "the owner of an extension"),
+    NEWEST_SECTION(4, "the separate storage of newest versions"),
     ;
 
     private final int since;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// A third of its memory is the budget for [CachedSpans].
 public final class RowCache {
     /// Larger rows are not cached.
-    static final int ROW_BYTES_MAX = 4 << 10;
+    static final int ROW_BYTES_MAX = 10 << 10;
 
     private static final int PARTS = 16;
     private static final int PART_BITS = Integer.numberOfTrailingZeros(PARTS);

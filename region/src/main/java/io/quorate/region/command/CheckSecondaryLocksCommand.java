@@ -8,10 +8,10 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.Status;
 import io.quorate.region.api.RegionRequest.CheckSecondaryLocks;
 import io.quorate.region.api.TxnStatus;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.Version;
 import io.quorate.region.mvcc.KeyLocks;
-import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
-import io.quorate.region.mvcc.Version;
 import java.util.List;
 
 /// Looks for the locks of an async commit. A key that is not prewritten yet keeps the transaction from being

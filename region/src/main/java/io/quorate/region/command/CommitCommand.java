@@ -5,10 +5,10 @@ import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.Commit;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.Version;
 import io.quorate.region.mvcc.KeyLocks;
-import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
-import io.quorate.region.mvcc.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -12,10 +12,11 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.ShortValue;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.NewestSection;
 import io.quorate.region.mvcc.MvccReader;
-import io.quorate.region.mvcc.ShortValue;
-import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.WriteRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,8 @@ public final class LoadCommand implements WriteCommand {
     public Outcome evaluate(MvccReader reader) {
         boolean isFree = !request.isShared() && !reader.hasRecordsIn(request.page().range());
         List<KeyValue> refused = new ArrayList<>();
-        try (Versions versions = new Versions()) {
+        // A file would overwrite a newest version instead of moving it to the history.
+        try (Versions versions = new Versions(isFree ? format : null, reader.usesSections())) {
             LoadPage.Cursor rows = request.page().cursor();
             while (rows.next()) {
                 Cancellation.step();
@@ -116,6 +118,8 @@ public final class LoadCommand implements WriteCommand {
 
     /// Collects the new versions in files, or else in a batch.
     private final class Versions implements AutoCloseable {
+        private final @Nullable SstFormat format;
+        private final boolean isForSection;
         private final EngineBatch batch = new EngineBatch();
         private SstFormat.@Nullable Writer values;
         private SstFormat.@Nullable Writer records;
@@ -126,9 +130,17 @@ public final class LoadCommand implements WriteCommand {
 
         private ByteSlice lastRecord = ByteSlice.EMPTY;
 
+        Versions(@Nullable SstFormat format, boolean usesSections) {
+            this.format = format;
+            isForSection = format != null && usesSections;
+        }
+
         void add(ByteSlice key, ByteSlice value) {
             Timestamp start = request.start();
-            boolean isShort = ShortValue.fits(value);
+            boolean isShort =
+                    isForSection
+                            ? value.length() <= ShortValue.STORED_BYTES_MAX
+                            : ShortValue.fits(value);
             if (!isShort) {
                 put(Family.DEFAULT, VersionKey.encode(key, start), value);
             }
@@ -137,8 +149,14 @@ public final class LoadCommand implements WriteCommand {
                 lastRecord =
                         new WriteRecord(WriteRecord.Kind.PUT, start, false, isShort ? value : null)
                                 .encode();
+                if (isForSection) {
+                    lastRecord = NewestSection.entry(commit, lastRecord);
+                }
             }
-            put(Family.WRITE, VersionKey.encode(key, commit), lastRecord);
+            put(
+                    Family.WRITE,
+                    isForSection ? NewestSection.key(key) : VersionKey.encode(key, commit),
+                    lastRecord);
         }
 
         private void put(Family family, ByteSlice key, ByteSlice value) {
@@ -165,7 +183,8 @@ public final class LoadCommand implements WriteCommand {
                                     bytes,
                                     values == null ? ByteSlice.EMPTY : values.finish(),
                                     records.finish(),
-                                    ByteSlice.EMPTY);
+                                    ByteSlice.EMPTY,
+                                    isForSection ? request.page().range() : null);
             return new Outcome(batch, files, List.of(), List.of(), Timestamp.ZERO, reply);
         }
 

@@ -4,8 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.PessimisticRollback;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.format.LockRecord;
 import io.quorate.region.mvcc.KeyLocks;
-import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import java.util.List;
 

@@ -4,10 +4,10 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.Rollback;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.Version;
 import io.quorate.region.mvcc.KeyLocks;
-import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
-import io.quorate.region.mvcc.Version;
 import java.util.List;
 
 /// Ends a transaction on keys for ever: whatever of it comes later finds the record and is refused,

@@ -6,9 +6,10 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.NewestSection;
 import io.quorate.region.mvcc.MvccReader;
-import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.WriteRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -23,10 +24,13 @@ import java.util.Map;
 /// of their keys, which leaves nothing to sweep.
 public final class TransactionFiles {
     private final Map<Family, List<EngineBatch.Write>> byFamily = new EnumMap<>(Family.class);
+    private final boolean usesSections;
     private Timestamp commit = Timestamp.ZERO;
     private long versionBytes;
 
-    private TransactionFiles() {}
+    private TransactionFiles(boolean usesSections) {
+        this.usesSections = usesSections;
+    }
 
     /// The outcome with files, or as it is.
     ///
@@ -39,7 +43,7 @@ public final class TransactionFiles {
         if (keys.size() < format.transactionKeysMin()) {
             return outcome;
         }
-        TransactionFiles files = new TransactionFiles();
+        TransactionFiles files = new TransactionFiles(reader.usesSections());
         if (!outcome.writes().writes().stream().allMatch(files::add)) {
             return outcome;
         }
@@ -80,18 +84,25 @@ public final class TransactionFiles {
         versionBytes += (long) write.key().length() + value.length();
         if (write.family() == Family.WRITE) {
             commit = Timestamp.max(commit, VersionKey.timestamp(write.key()));
-            return WriteRecord.isPut(value);
+            // Only a batch moves a value into its record.
+            return WriteRecord.isPut(value) && !(usesSections && WriteRecord.refersToValue(value));
         }
         return true;
     }
 
     private VersionFiles build(SstFormat format) {
+        List<EngineBatch.Write> records = byFamily.get(Family.WRITE);
         return new VersionFiles(
                 commit,
                 versionBytes,
                 file(format, Family.DEFAULT),
                 file(format, Family.WRITE),
-                file(format, Family.LOCK));
+                file(format, Family.LOCK),
+                usesSections && records != null
+                        ? new KeyRange(
+                                VersionKey.userKey(records.getFirst().key()),
+                                VersionKey.userKey(records.getLast().key()).successor())
+                        : null);
     }
 
     private ByteSlice file(SstFormat format, Family family) {
@@ -105,6 +116,10 @@ public final class TransactionFiles {
                 ByteSlice value = write.value();
                 if (value == null) {
                     file.delete(write.key());
+                } else if (usesSections && family == Family.WRITE) {
+                    file.put(
+                            NewestSection.key(VersionKey.userKey(write.key())),
+                            NewestSection.entry(VersionKey.timestamp(write.key()), value));
                 } else {
                     file.put(write.key(), value);
                 }

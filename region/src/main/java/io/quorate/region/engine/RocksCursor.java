@@ -29,8 +29,8 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     /// A seek costs about twice as much.
     private static final int STEPS_MAX = 8;
 
-    /// Enough for a write record with the longest inline value.
-    private static final int BUFFER_BYTES = 288;
+    /// Above this the second copy costs more than an array that JNI allocates.
+    private static final int BUFFER_BYTES = 512;
 
     private final RocksEngine engine;
     private final ColumnFamilyHandle family;
@@ -52,6 +52,7 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     private @Nullable ByteSlice emptyFrom;
 
     private int stepsMax = STEPS_MAX;
+    private boolean wasValueLong;
 
     private enum Place {
         UNKNOWN,
@@ -197,8 +198,11 @@ final class RocksCursor implements EngineSnapshot.Cursor {
 
     @Override
     public ByteSlice value() {
-        int length = iterator.value(buffer);
-        return length <= buffer.length ? buffered(length) : ByteSlice.wrap(iterator.value());
+        int length = wasValueLong ? Integer.MAX_VALUE : iterator.value(buffer);
+        ByteSlice value =
+                length <= buffer.length ? buffered(length) : ByteSlice.wrap(iterator.value());
+        wasValueLong = value.length() > buffer.length;
+        return value;
     }
 
     private ByteSlice buffered(int length) {

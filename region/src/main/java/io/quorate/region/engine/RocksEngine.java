@@ -13,6 +13,7 @@ import io.quorate.region.api.StorageEngine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
@@ -52,14 +53,14 @@ import org.rocksdb.WriteOptions;
 /// Native objects are closed in the reverse order of their making, and only after the last snapshot
 /// was closed by its user; a call after [#close()] is refused instead of reading freed memory.
 public final class RocksEngine implements StorageEngine {
-    private static final int BLOOM_BITS = 10;
+    private static final int BLOOM_BITS = 12;
 
     /// RocksDB's diagnostic log and its manifest grow with every flush, and begin anew at this size. By default the log
     /// does so only at a restart. RocksDB raises the limit for a manifest that lists many files.
     private static final long OWN_FILE_BYTES_MAX = 4 << 20;
 
-    /// Most keys have no lock, and the memtable is full of removed ones.
-    private static final double MEMTABLE_BLOOM_RATIO = 0.005;
+    /// Most keys that are looked up have no lock, and no version in the memtable.
+    private static final double MEMTABLE_BLOOM_RATIO = 0.01;
 
     /// Four times what RocksDB takes by itself: scans cost a seventh less, and searches no more.
     private static final int BLOCK_BYTES = 16 << 10;
@@ -632,6 +633,30 @@ public final class RocksEngine implements StorageEngine {
         }
     }
 
+    /// Looks up keys in one call, which reads each file's filter and each block once.
+    List<@Nullable ByteSlice> getAll(ReadOptions options, Family family, List<ByteSlice> keys) {
+        List<byte[]> arrays = new ArrayList<>(keys.size());
+        for (ByteSlice key : keys) {
+            arrays.add(key.asReadOnlyArray());
+        }
+        List<@Nullable ByteSlice> values = new ArrayList<>(keys.size());
+        try {
+            for (byte[] value :
+                    db.multiGetAsList(
+                            options, Collections.nCopies(keys.size(), handle(family)), arrays)) {
+                // RocksJava returns null for an error too, such as a corrupt block. A single lookup
+                // throws it.
+                values.add(
+                        value == null
+                                ? get(options, family, keys.get(values.size()))
+                                : ByteSlice.wrap(value));
+            }
+        } catch (RocksDBException e) {
+            throw failed("read", e);
+        }
+        return values;
+    }
+
     /// Keeps the engine open until [#leave()].
     void enter() {
         if (!gate.enter()) {
@@ -660,6 +685,7 @@ public final class RocksEngine implements StorageEngine {
                         .setPinL0FilterAndIndexBlocksInCache(true)
                         .setFilterPolicy(bloom)
                         .setBlockSize(BLOCK_BYTES);
+        boolean hasMisses = family == Family.LOCK || family == Family.WRITE;
         Properties withoutSetter = new Properties();
         int rewriteDelay =
                 switch (family) {
@@ -669,8 +695,8 @@ public final class RocksEngine implements StorageEngine {
                 };
         withoutSetter.setProperty("bottommost_file_compaction_delay", String.valueOf(rewriteDelay));
         return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter)
-                .setMemtableWholeKeyFiltering(family == Family.LOCK)
-                .setMemtablePrefixBloomSizeRatio(family == Family.LOCK ? MEMTABLE_BLOOM_RATIO : 0)
+                .setMemtableWholeKeyFiltering(hasMisses)
+                .setMemtablePrefixBloomSizeRatio(hasMisses ? MEMTABLE_BLOOM_RATIO : 0)
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
     }

@@ -83,6 +83,10 @@ final class RocksSnapshot implements EngineSnapshot {
     /// for the others. Where it would have to step over many deleted keys, each is looked up by itself.
     @Override
     public List<@Nullable ByteSlice> getAll(Family family, List<ByteSlice> keys) {
+        // A cursor would not consult the Bloom filters.
+        if (family == Family.WRITE && keys.size() > 2) {
+            return engine.getAll(options, family, keys);
+        }
         if (keys.size() < NEIGHBOURS_MIN) {
             return EngineSnapshot.super.getAll(family, keys);
         }

@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// RocksDB's SST files. It reads and writes only real files, so the bytes pass through the `ingest` directory.
 ///
-/// @param unfiltered for WRITE, which readers seek in, and for LOCK, whose files are short-lived: there a Bloom filter does not
-///     pay for building it
+/// @param unfiltered for LOCK, whose files are short-lived: there a Bloom filter does not pay for building it
 record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Supplier<Path> newFile)
         implements SstFormat {
     private static final Logger log = LoggerFactory.getLogger(RocksSsts.class);
@@ -48,7 +47,7 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
 
     @Override
     public Writer newWriter(Family family) {
-        return new FileWriter(family == Family.DEFAULT ? options : unfiltered);
+        return new FileWriter(family == Family.LOCK ? unfiltered : options);
     }
 
     @Override

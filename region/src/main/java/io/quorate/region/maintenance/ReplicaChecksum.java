@@ -5,10 +5,11 @@ import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.mvcc.FamilyRanges;
-import io.quorate.region.mvcc.LockRecord;
-import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.WriteRecord;
+import io.quorate.region.format.FamilyRanges;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.ShortValue;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.region.replica.RegionReplica.Checkpoint;
 import io.quorate.tso.api.Timestamp;
 import java.nio.ByteBuffer;
@@ -89,9 +90,17 @@ final class ReplicaChecksum {
             }
         }
         add(versionKey);
-        add(value);
-        if (isPut && record.shortValue() == null) {
-            addLongValue(VersionKey.userKey(versionKey), record.start());
+        ByteSlice inline = record.shortValue();
+        if (isPut && (inline == null || !ShortValue.fits(inline))) {
+            // As in the log: each store decides by itself which of these values it keeps inline.
+            add(record.withValue(null).encode());
+            if (inline == null) {
+                addLongValue(VersionKey.userKey(versionKey), record.start());
+            } else {
+                add(inline);
+            }
+        } else {
+            add(value);
         }
     }
 

@@ -11,8 +11,8 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.CachedSpans;
 import io.quorate.region.cache.SpanRow;
+import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.region.skip.SkippingSnapshot;
-import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -183,33 +183,18 @@ public final class CachedScan {
 
     private static boolean loadVersions(
             EngineSnapshot now, KeyRange gap, TreeMap<ByteSlice, KeyHead> heads) {
-        ByteSlice end = gap.end();
         int dead = 0;
-        try (Cursor writes =
-                now.impatientCursor(
-                        Family.WRITE,
-                        VersionKey.prefix(gap.start()),
-                        end == null ? null : VersionKey.prefix(end),
-                        TOMBSTONES_MAX)) {
-            writes.seekToFirst();
-            while (writes.valid()) {
-                ByteSlice prefix = VersionKey.prefixOf(writes.key());
-                KeyHead head = KeyHead.read(writes, prefix, null).withValueFrom(now, prefix);
-                heads.put(VersionKey.userKeyOf(prefix), head);
+        try (Cursor changes = VersionSnapshot.of(now).newestChanges(gap, TOMBSTONES_MAX)) {
+            for (changes.seekToFirst(); changes.valid(); changes.next()) {
+                KeyHead head = new KeyHead(null, changes.value(), null);
+                heads.put(changes.key(), head);
                 dead += head.hasRow() ? 0 : 1;
-                if (writes.gaveUp()
-                        || dead > DEAD_KEYS_MAX + heads.size() - dead
+                if (dead > DEAD_KEYS_MAX + heads.size() - dead
                         || heads.size() > CachedSpans.ROWS_MAX) {
                     return false;
                 }
-                if (MvccReader.standsOn(writes, prefix)) {
-                    writes.next();
-                }
-                if (MvccReader.standsOn(writes, prefix)) {
-                    writes.seek(VersionKey.withTimestamp(prefix, Timestamp.ZERO).successor());
-                }
             }
-            return !writes.gaveUp();
+            return !changes.gaveUp();
         }
     }
 }

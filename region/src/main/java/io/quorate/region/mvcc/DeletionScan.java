@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.region.skip.SkippingCursor;
 import io.quorate.region.skip.SkippingSnapshot;
 import java.util.NavigableSet;

@@ -6,6 +6,10 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.NewestSection;
+import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// Of each key stays what is newer than the timestamp, and the newest change up to it, unless that is a
 /// deletion. What was garbage once is so for ever: nothing is written below a safe point. So replicas
 /// may forget at their own pace, whatever is applied meanwhile.
+///
+/// It walks the history section, and looks up the newest version only for the keys that it meets there.
 public final class GarbageScan {
     /// Records that are too new are stepped over up to so many in a row; then the cursor seeks.
     private static final int STEPS_MAX = 8;
 
-    private final EngineSnapshot snapshot;
+    private final VersionSnapshot snapshot;
     private final Timestamp safePoint;
     private final EngineBatch garbage = new EngineBatch();
 
@@ -31,20 +37,27 @@ public final class GarbageScan {
     /// Whether the version of the key was met that reads at the safe point see.
     private boolean seen;
 
+    /// Whether the key's entry in the newest section was looked up, and the entry until it is judged.
+    private boolean hasLookedUp;
+
+    private @Nullable ByteSlice entry;
+    private long replacedBytes;
     private long records;
 
     /// @param garbage what to delete, in one step
     /// @param records how many records were looked at
+    /// @param replacedBytes of the PUTs among the garbage
     /// @param resumeAt where to go on; null at the end of the range
     /// @param unjudged the first record that was not looked at, if the page ends among the versions of a key
     public record Page(
             EngineBatch garbage,
             long records,
+            long replacedBytes,
             @Nullable ByteSlice resumeAt,
             @Nullable ByteSlice unjudged) {}
 
     private GarbageScan(EngineSnapshot snapshot, Timestamp safePoint) {
-        this.snapshot = snapshot;
+        this.snapshot = VersionSnapshot.of(snapshot);
         this.safePoint = safePoint;
     }
 
@@ -66,12 +79,7 @@ public final class GarbageScan {
     }
 
     private Page scan(KeyRange range, int recordsMax, @Nullable ByteSlice unjudged) {
-        ByteSlice end = range.end();
-        try (Cursor cursor =
-                snapshot.cursor(
-                        Family.WRITE,
-                        VersionKey.prefix(range.start()),
-                        end == null ? null : VersionKey.prefix(end))) {
+        try (Cursor cursor = snapshot.history(range)) {
             int tooNew = 0;
             cursor.seekToFirst();
             while (cursor.valid()) {
@@ -84,7 +92,11 @@ public final class GarbageScan {
                 }
                 if (sameKey ? garbage.writes().size() >= recordsMax : records >= recordsMax) {
                     return new Page(
-                            garbage, records, VersionKey.userKey(key), sameKey ? key : null);
+                            garbage,
+                            records,
+                            replacedBytes,
+                            VersionKey.userKey(key),
+                            sameKey ? key : null);
                 }
                 records++;
                 if (VersionKey.timestamp(key).isAfter(safePoint)) {
@@ -93,7 +105,9 @@ public final class GarbageScan {
                         continue;
                     }
                 } else {
-                    judge(key, cursor.value());
+                    if (isHistory(key)) {
+                        judge(key, cursor.value());
+                    }
                     // A deletion may go only once this very walk has found nothing left behind it.
                     if (seen
                             && hiding == null
@@ -108,7 +122,32 @@ public final class GarbageScan {
             }
         }
         endKey();
-        return new Page(garbage, records, null, null);
+        return new Page(garbage, records, replacedBytes, null, null);
+    }
+
+    /// Judges the key's entry once the walk reaches its timestamp. False for a copy of the entry, which shares its verdict.
+    private boolean isHistory(ByteSlice key) {
+        if (!hasLookedUp) {
+            entry = snapshot.sectionEntry(VersionKey.userKeyOf(prefix));
+            hasLookedUp = true;
+        }
+        int order =
+                entry == null
+                        ? -1
+                        : NewestSection.commit(entry).compareTo(VersionKey.timestamp(key));
+        if (order >= 0) {
+            judgeEntry();
+        }
+        return order != 0;
+    }
+
+    private void judgeEntry() {
+        if (entry != null && !NewestSection.commit(entry).isAfter(safePoint)) {
+            judge(
+                    VersionKey.withTimestamp(prefix, NewestSection.commit(entry)),
+                    NewestSection.record(entry));
+        }
+        entry = null;
     }
 
     private void judge(ByteSlice key, ByteSlice value) {
@@ -134,6 +173,7 @@ public final class GarbageScan {
             case PUT -> {
                 if (seen) {
                     garbage.delete(Family.WRITE, key);
+                    replacedBytes += (long) key.length() + value.length();
                     if (record.shortValue() == null) {
                         garbage.delete(
                                 Family.DEFAULT, VersionKey.withTimestamp(prefix, record.start()));
@@ -145,6 +185,8 @@ public final class GarbageScan {
     }
 
     private void endKey() {
+        judgeEntry();
+        hasLookedUp = false;
         if (hiding != null) {
             garbage.delete(Family.WRITE, hiding);
             hiding = null;

@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.HeadUpdate;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +23,7 @@ public final class HeadUpdates implements HeadUpdate {
     public static Map<ByteSlice, HeadUpdates> of(EngineBatch batch) {
         Map<ByteSlice, HeadUpdates> byKey = LinkedHashMap.newLinkedHashMap(batch.writes().size());
         for (EngineBatch.Write write : batch.writes()) {
-            if (write.family() != Family.STATE) {
+            if (concernsHead(write)) {
                 ByteSlice key =
                         write.family() == Family.LOCK
                                 ? write.key()
@@ -30,6 +32,12 @@ public final class HeadUpdates implements HeadUpdate {
             }
         }
         return byKey;
+    }
+
+    private static boolean concernsHead(EngineBatch.Write write) {
+        ByteSlice value = write.value();
+        return write.family() != Family.STATE
+                && (write.family() != Family.WRITE || value == null || WriteRecord.isChange(value));
     }
 
     @Override
@@ -42,7 +50,7 @@ public final class HeadUpdates implements HeadUpdate {
             } else if (write.family() == Family.WRITE) {
                 Timestamp at = VersionKey.timestamp(write.key());
                 if (value != null) {
-                    head = head.withRecord(at, value);
+                    head = head.withChange(at, value);
                 } else if (head.hasRecordAt(at)) {
                     return null;
                 }

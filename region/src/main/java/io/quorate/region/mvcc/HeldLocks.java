@@ -3,6 +3,7 @@ package io.quorate.region.mvcc;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
+import io.quorate.region.format.LockRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,10 @@ package io.quorate.region.mvcc;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
-import io.quorate.region.api.EngineSnapshot;
-import io.quorate.region.api.EngineSnapshot.Cursor;
-import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.ShortValue;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.NewestSection;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -13,91 +14,52 @@ import org.jspecify.annotations.Nullable;
 /// encoding never leaves the process.
 ///
 /// @param locks the key's value in LOCK
-/// @param newest its first record in WRITE
-/// @param change its first PUT or DELETE there
-/// @param longValue one of its entries in DEFAULT, by start timestamp; usually the last one written
+/// @param change the [entry][NewestSection] of its newest PUT or DELETE
+/// @param prewritten the value that was last put into DEFAULT, until a change takes it
 record KeyHead(
-        @Nullable ByteSlice locks,
-        @Nullable Stored newest,
-        @Nullable Stored change,
-        @Nullable Stored longValue) {
-    static final KeyHead NONE = new KeyHead(null, null, null, null);
-
-    /// A longer value is read from the engine.
-    private static final int LONG_VALUE_BYTES_MAX = 3 << 10;
+        @Nullable ByteSlice locks, @Nullable ByteSlice change, @Nullable Prewritten prewritten) {
+    static final KeyHead NONE = new KeyHead(null, null, null);
 
     private static final int HAS_LOCKS = 1;
     private static final int HAS_CHANGE = 2;
-    private static final int HAS_OTHER_NEWEST = 4;
-    private static final int HAS_LONG_VALUE = 8;
+    private static final int HAS_PREWRITTEN = 4;
 
-    /// An entry of the engine, with the timestamp that ends its key.
-    record Stored(Timestamp at, ByteSlice bytes) {}
-
-    /// Reads the records of a key.
-    ///
-    /// @param writes stands on the key's first record, or behind the key; left at its first change
-    static KeyHead read(Cursor writes, ByteSlice prefix, @Nullable ByteSlice locks) {
-        if (!MvccReader.standsOn(writes, prefix)) {
-            return new KeyHead(locks, null, null, null);
-        }
-        Stored newest = stored(writes);
-        if (WriteRecord.decode(newest.bytes()).changesValue()) {
-            return new KeyHead(locks, newest, newest, null);
-        }
-        boolean hasChange = MvccReader.firstChange(writes, prefix) != null;
-        return new KeyHead(locks, newest, hasChange ? stored(writes) : null, null);
-    }
-
-    private static Stored stored(Cursor writes) {
-        return new Stored(VersionKey.timestamp(writes.key()), writes.value());
-    }
-
-    /// With the value of its newest change, where that stands in DEFAULT.
-    KeyHead withValueFrom(EngineSnapshot snapshot, ByteSlice prefix) {
-        WriteRecord record = change == null ? null : WriteRecord.decode(change.bytes());
-        if (record == null
-                || record.kind() != WriteRecord.Kind.PUT
-                || record.shortValue() != null) {
-            return this;
-        }
-        ByteSlice value =
-                snapshot.get(Family.DEFAULT, VersionKey.withTimestamp(prefix, record.start()));
-        // Whatever its length: the caller is about to need it. It is left out of the encoding.
-        return value == null
-                ? this
-                : new KeyHead(locks, newest, change, new Stored(record.start(), value));
-    }
+    /// @param start of its transaction
+    record Prewritten(Timestamp start, ByteSlice value) {}
 
     boolean hasRow() {
-        return change != null && WriteRecord.decode(change.bytes()).kind() == WriteRecord.Kind.PUT;
+        return change != null && WriteRecord.isPut(NewestSection.record(change));
+    }
+
+    /// Whether its change refers to DEFAULT. The stored record has to be read then, since it may have the value inline.
+    boolean lacksValue() {
+        return change != null && WriteRecord.refersToValue(NewestSection.record(change));
     }
 
     boolean hasRecordAt(Timestamp at) {
-        return (newest != null && newest.at().equals(at))
-                || (change != null && change.at().equals(at));
+        return change != null && NewestSection.commit(change).equals(at);
     }
 
     KeyHead withLocks(@Nullable ByteSlice newLocks) {
-        return new KeyHead(newLocks, newest, change, longValue);
+        return new KeyHead(newLocks, change, prewritten);
     }
 
     KeyHead withLongValue(Timestamp start, ByteSlice value) {
-        return new KeyHead(locks, newest, change, new Stored(start, value));
+        return value.length() > ShortValue.STORED_BYTES_MAX
+                ? this
+                : new KeyHead(locks, change, new Prewritten(start, value));
     }
 
-    KeyHead withRecord(Timestamp at, ByteSlice bytes) {
-        Stored record = new Stored(at, bytes);
-        boolean isNewestChange = isLatest(at, change) && WriteRecord.decode(bytes).changesValue();
-        return new KeyHead(
-                locks,
-                isLatest(at, newest) ? record : newest,
-                isNewestChange ? record : change,
-                longValue);
-    }
-
-    private static boolean isLatest(Timestamp at, @Nullable Stored known) {
-        return known == null || !at.isBefore(known.at());
+    /// @param record a PUT or DELETE
+    KeyHead withChange(Timestamp at, ByteSlice record) {
+        if (change != null && at.isBefore(NewestSection.commit(change))) {
+            return this;
+        }
+        ByteSlice whole =
+                WriteRecord.refersToValue(record)
+                        ? completed(WriteRecord.decode(record)).encode()
+                        : record;
+        return new KeyHead(locks, NewestSection.entry(at, whole), null);
     }
 
     /// What a reader sees of the key; null if that takes an older version, or a value that is not here.
@@ -108,56 +70,51 @@ record KeyHead(
                 return new MvccReader.Seen(lock.info(key), null);
             }
             if (view.seesThrough(lock)) {
-                return seen(WriteRecord.committing(lock));
+                WriteRecord record = completed(WriteRecord.committing(lock));
+                return record.kind() == WriteRecord.Kind.PUT && record.shortValue() == null
+                        ? null
+                        : new MvccReader.Seen(null, record.shortValue());
             }
         }
-        return versionAt(view.read());
+        if (change != null && NewestSection.commit(change).isAfter(view.read())) {
+            return null;
+        }
+        ByteSlice value = change == null ? null : NewestSection.inlineValue(change);
+        return value == null && hasRow() ? null : new MvccReader.Seen(null, value);
     }
 
-    /// As [#seenBy], locks aside.
-    MvccReader.@Nullable Seen versionAt(Timestamp read) {
-        if (change == null) {
-            return new MvccReader.Seen(null, null);
-        }
-        return change.at().isAfter(read) ? null : seen(WriteRecord.decode(change.bytes()));
-    }
-
-    private MvccReader.@Nullable Seen seen(WriteRecord record) {
-        if (record.kind() != WriteRecord.Kind.PUT || record.shortValue() != null) {
-            return new MvccReader.Seen(null, record.shortValue());
-        }
-        return longValue != null && longValue.at().equals(record.start())
-                ? new MvccReader.Seen(null, longValue.bytes())
-                : null;
+    private WriteRecord completed(WriteRecord record) {
+        return prewritten != null
+                        && prewritten.start().equals(record.start())
+                        && record.kind() == WriteRecord.Kind.PUT
+                        && record.shortValue() == null
+                ? record.withValue(prewritten.value())
+                : record;
     }
 
     ByteSlice encode() {
-        Stored other =
-                newest == null || (change != null && change.at().equals(newest.at()))
-                        ? null
-                        : newest;
-        Stored value =
-                longValue == null || longValue.bytes().length() > LONG_VALUE_BYTES_MAX
-                        ? null
-                        : longValue;
         ByteWriter out =
                 new ByteWriter(
-                        8
-                                + (locks == null ? 0 : locks.length())
-                                + length(change)
-                                + length(other)
-                                + length(value));
+                        1
+                                + (locks == null ? 0 : ByteWriter.sizeOf(locks))
+                                + (prewritten == null
+                                        ? 0
+                                        : Long.BYTES + ByteWriter.sizeOf(prewritten.value()))
+                                + (change == null ? 0 : change.length()));
         out.putByte(
                 (locks == null ? 0 : HAS_LOCKS)
                         | (change == null ? 0 : HAS_CHANGE)
-                        | (other == null ? 0 : HAS_OTHER_NEWEST)
-                        | (value == null ? 0 : HAS_LONG_VALUE));
+                        | (prewritten == null ? 0 : HAS_PREWRITTEN));
         if (locks != null) {
             out.putBytes(locks);
         }
-        write(change, out);
-        write(other, out);
-        write(value, out);
+        if (prewritten != null) {
+            out.putLong(prewritten.start().value());
+            out.putBytes(prewritten.value());
+        }
+        if (change != null) {
+            out.putRaw(change);
+        }
         return out.intoSlice();
     }
 
@@ -165,27 +122,19 @@ record KeyHead(
         if (bytes.isEmpty()) {
             return NONE;
         }
-        ByteReader in = new ByteReader(bytes);
-        int flags = in.getByte();
-        ByteSlice locks = (flags & HAS_LOCKS) == 0 ? null : in.getBytes();
-        Stored change = (flags & HAS_CHANGE) == 0 ? null : readStored(in);
-        Stored newest = (flags & HAS_OTHER_NEWEST) == 0 ? change : readStored(in);
-        return new KeyHead(
-                locks, newest, change, (flags & HAS_LONG_VALUE) == 0 ? null : readStored(in));
-    }
-
-    private static int length(@Nullable Stored stored) {
-        return stored == null ? 0 : Long.BYTES + Integer.BYTES + stored.bytes().length();
-    }
-
-    private static void write(@Nullable Stored stored, ByteWriter out) {
-        if (stored != null) {
-            out.putLong(stored.at().value());
-            out.putBytes(stored.bytes());
+        int flags = bytes.get(0);
+        if (flags == HAS_CHANGE) {
+            return new KeyHead(null, bytes.slice(1), null);
         }
-    }
-
-    private static Stored readStored(ByteReader in) {
-        return new Stored(new Timestamp(in.getLong()), in.getBytes());
+        ByteReader in = new ByteReader(bytes.slice(1));
+        ByteSlice locks = (flags & HAS_LOCKS) == 0 ? null : in.getBytes();
+        Prewritten prewritten =
+                (flags & HAS_PREWRITTEN) == 0
+                        ? null
+                        : new Prewritten(new Timestamp(in.getLong()), in.getBytes());
+        return new KeyHead(
+                locks,
+                (flags & HAS_CHANGE) == 0 ? null : bytes.slice(bytes.length() - in.remaining()),
+                prewritten);
     }
 }

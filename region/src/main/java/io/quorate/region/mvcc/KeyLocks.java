@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.format.LockRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.Comparator;
 import java.util.List;

@@ -4,31 +4,39 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.EngineSnapshot;
-import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.CachedRows;
-import io.quorate.region.skip.KeyCursor;
+import io.quorate.region.format.FamilyRanges;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.Version;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.KeyRecords;
+import io.quorate.region.layout.NewestSection;
+import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads single keys of a region from one snapshot. Its cursor is made at the first need and used for
-/// all keys. Close it before the snapshot. Not safe for several threads.
+/// Reads single keys of a region from one snapshot. Close it before the snapshot. Not safe for several threads.
 public final class MvccReader implements AutoCloseable {
     /// A command with more keys reads their locks together, and would only flush the cache.
     private static final int CACHED_KEYS_MAX = 64;
 
-    private final EngineSnapshot snapshot;
-    private final KeyRange range;
+    /// Up to so many keys it still uses the heads that are cached.
+    private static final int PROBED_KEYS_MAX = 1_024;
+
+    private final VersionSnapshot snapshot;
+    private final KeyRecords records;
     private final Retention retention;
     private final @Nullable HeldLocks held;
-    private @Nullable KeyCursor writes;
-    private @Nullable Newest lastNewest;
+
     private Map<ByteSlice, KeyHead> heads = Map.of();
     private CachedRows.@Nullable Reader headCache;
     private @Nullable RecordTimes times;
@@ -56,8 +64,8 @@ public final class MvccReader implements AutoCloseable {
             KeyRange range,
             Retention retention,
             @Nullable HeldLocks held) {
-        this.snapshot = snapshot;
-        this.range = range;
+        this.snapshot = VersionSnapshot.of(snapshot);
+        records = new KeyRecords(this.snapshot, range);
         this.retention = retention;
         this.held = held;
     }
@@ -73,36 +81,45 @@ public final class MvccReader implements AutoCloseable {
     /// @param cache taken before the snapshot
     public void expect(List<ByteSlice> keys, CachedRows.Reader cache, RecordTimes recordTimes) {
         times = recordTimes;
-        if (keys.size() > CACHED_KEYS_MAX) {
+        if (keys.size() > PROBED_KEYS_MAX) {
             expectLocksOf(keys);
             return;
         }
-        headCache = cache;
+
         heads = HashMap.newHashMap(keys.size());
         for (ByteSlice key : keys) {
-            ByteSlice head = cache.get(key);
+            ByteSlice cached = cache.get(key);
+            KeyHead head = cached == null ? null : KeyHead.decode(cached);
             // A command may go on to older records, so the head has to be the snapshot's.
-            if (head != null && cache.isCurrent()) {
-                heads.put(key, KeyHead.decode(head));
+            if (head != null && !head.lacksValue() && cache.isCurrent()) {
+                heads.put(key, head);
             }
+        }
+        if (keys.size() > CACHED_KEYS_MAX) {
+            expectLocksOf(keys.stream().filter(key -> !heads.containsKey(key)).toList());
+        } else {
+            headCache = cache;
         }
     }
 
-    /// Null unless a few keys were announced.
-    private @Nullable KeyHead head(ByteSlice key) {
+    /// The entry of the key's newest PUT or DELETE.
+    private @Nullable ByteSlice newestChange(ByteSlice key) {
         KeyHead head = heads.get(key);
-        if (head == null && headCache != null) {
-            head = loadHead(key, headCache);
+        if (head != null) {
+            return head.change();
+        }
+        ByteSlice change = records.changeAt(key, Timestamp.MAX);
+        if (headCache != null) {
+            head = new KeyHead(storedLocks(key), change, null);
+            headCache.keep(key, head.encode());
             heads.put(key, head);
         }
-        return head;
+        return change;
     }
 
     /// An upper bound on the timestamps of the key's records, found without a search.
     private Timestamp bound(ByteSlice key) {
-        return times == null || heads.containsKey(key)
-                ? Timestamp.MAX
-                : times.bound(VersionKey.prefix(key));
+        return times == null ? Timestamp.MAX : times.bound(VersionKey.prefix(key));
     }
 
     /// Announces that the locks of these keys will be asked for, in that order: they are read together.
@@ -159,97 +176,80 @@ public final class MvccReader implements AutoCloseable {
         return new Seen(
                 null,
                 lock != null && view.seesThrough(lock)
-                        ? value(snapshot, VersionKey.prefix(key), lock)
+                        ? snapshot.value(key, WriteRecord.committing(lock))
                         : valueAt(key, view.read()));
     }
 
-    /// As [#look], and offers the key's head to the cache.
-    Seen lookAndCache(ByteSlice key, ReadView view, CachedRows.Reader cache) {
-        Seen seen = cache.isCurrent() ? loadHead(key, cache).seenBy(key, view) : null;
-        return seen == null ? look(key, view) : seen;
-    }
-
-    private KeyHead loadHead(ByteSlice key, CachedRows.Reader cache) {
-        ByteSlice locks = storedLocks(key);
-        ByteSlice prefix = VersionKey.prefix(key);
-        Cursor cursor = writes(prefix);
-        cursor.seek(prefix);
-        KeyHead head = KeyHead.read(cursor, prefix, locks).withValueFrom(snapshot, prefix);
-        cache.keep(key, head.encode());
-        return head;
+    /// As [#look] for several keys, which are read together, and whose heads are offered to the cache. An element is null where
+    /// the head does not answer the read.
+    List<@Nullable Seen> lookAndCache(
+            List<ByteSlice> keys, ReadView view, CachedRows.Reader cache) {
+        List<@Nullable ByteSlice> locks = snapshot.getAll(Family.LOCK, keys);
+        List<@Nullable ByteSlice> changes = records.newestChanges(keys);
+        List<@Nullable Seen> seen = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            Cancellation.step();
+            KeyHead head = new KeyHead(locks.get(i), changes.get(i), null);
+            if (cache.isCurrent()) {
+                cache.keep(keys.get(i), head.encode());
+            }
+            seen.add(head.seenBy(keys.get(i), view));
+        }
+        return seen;
     }
 
     /// The value visible at `read`, locks aside.
     public @Nullable ByteSlice valueAt(ByteSlice key, Timestamp read) {
-        KeyHead head = head(key);
-        Seen seen = head == null ? null : head.versionAt(read);
-        if (seen != null) {
-            return seen.value();
-        }
-        ByteSlice prefix = VersionKey.prefix(key);
-        Cursor cursor = writes(prefix);
-        cursor.seek(VersionKey.withTimestamp(prefix, read));
-        WriteRecord record = firstChange(cursor, prefix);
-        return record == null ? null : value(snapshot, prefix, record);
+        return snapshot.value(key, changeAt(key, read));
+    }
+
+    private @Nullable ByteSlice changeAt(ByteSlice key, Timestamp at) {
+        ByteSlice newest = newestChange(key);
+        return newest != null && NewestSection.commit(newest).isAfter(at)
+                ? records.olderChangeAt(key, at)
+                : newest;
+    }
+
+    /// Whether files of new records are to be built for the newest section.
+    public boolean usesSections() {
+        return snapshot.usesSections();
     }
 
     /// Whether any key of a range has a commit or rollback record.
     public boolean hasRecordsIn(KeyRange keys) {
-        ByteSlice end = keys.end();
-        try (Cursor cursor =
-                snapshot.cursor(
-                        Family.WRITE,
-                        VersionKey.prefix(keys.start()),
-                        end == null ? null : VersionKey.prefix(end))) {
-            cursor.seekToFirst();
-            return cursor.valid();
-        }
+        KeyRange bounds = FamilyRanges.of(Family.WRITE, keys);
+        return snapshot.countBytes(Family.WRITE, bounds.start(), bounds.end(), 1) > 0;
     }
 
     /// The newest value, locks aside.
     public @Nullable ByteSlice newestValue(ByteSlice key) {
-        if (head(key) != null) {
-            return valueAt(key, Timestamp.MAX);
-        }
-        Newest newest = newest(key);
-        Version version = newest.version();
-        if (version == null) {
-            return null;
-        }
-        return switch (version.record().kind()) {
-            case PUT, DELETE -> value(snapshot, newest.prefix(), version.record());
-            case LOCK, ROLLBACK -> valueAt(key, Timestamp.MAX);
-        };
+        return snapshot.value(key, newestChange(key));
     }
 
     /// The newest commit after `floor`, of a mere lock too, that conflicts with a mode. A put conflicts with
     /// KEY SHARE only if the key had no value at `floor`.
     public @Nullable Version conflictAfter(ByteSlice key, Timestamp floor, RowLock mode) {
-        if (!bound(key).isAfter(floor)) {
+        Timestamp bound = bound(key);
+        if (!bound.isAfter(floor)) {
             return null;
         }
-        Newest newest = newest(key);
-        if (newest.version() == null || !newest.version().at().isAfter(floor)) {
-            return null;
+        ByteSlice entry = newestChange(key);
+        Version change = entry == null ? null : NewestSection.version(entry);
+        if (change != null && change.at().equals(bound) && conflicts(change, mode)) {
+            return change;
         }
-        if (conflicts(newest.version(), mode)) {
-            return newest.version();
+        Version conflict =
+                records.find(
+                        key,
+                        entry,
+                        new Timestamp(floor.value() + 1),
+                        version -> conflicts(version, mode));
+        if (conflict != null) {
+            return conflict;
         }
-        Version put = null;
-        Cursor cursor = writes(newest.prefix());
-        for (cursor.seek(newest.prefix()); standsOn(cursor, newest.prefix()); cursor.next()) {
-            Version version = version(cursor);
-            if (!version.at().isAfter(floor)) {
-                break;
-            }
-            if (conflicts(version, mode)) {
-                return version;
-            }
-            if (put == null && version.record().changesValue()) {
-                put = version;
-            }
-        }
-        return put != null && valueAt(key, floor) == null ? put : null;
+        return change != null && change.at().isAfter(floor) && valueAt(key, floor) == null
+                ? change
+                : null;
     }
 
     private static boolean conflicts(Version version, RowLock mode) {
@@ -261,27 +261,14 @@ public final class MvccReader implements AutoCloseable {
         if (bound(key).isBefore(at)) {
             return null;
         }
-        Version newest = newest(key).version();
-        if (newest == null || newest.at().isBefore(at)) {
-            return null;
-        }
         ByteSlice bytes = snapshot.get(Family.WRITE, VersionKey.encode(key, at));
         return bytes == null ? null : WriteRecord.decode(bytes);
     }
 
     /// When the key's value last changed up to `at`; zero if never.
     public Timestamp lastChange(ByteSlice key, Timestamp at) {
-        KeyHead head = head(key);
-        KeyHead.Stored change = head == null ? null : head.change();
-        if (change != null && !change.at().isAfter(at)) {
-            return change.at();
-        }
-        ByteSlice prefix = VersionKey.prefix(key);
-        Cursor cursor = writes(prefix);
-        cursor.seek(VersionKey.withTimestamp(prefix, at));
-        return firstChange(cursor, prefix) == null
-                ? Timestamp.ZERO
-                : VersionKey.timestamp(cursor.key());
+        ByteSlice change = changeAt(key, at);
+        return change == null ? Timestamp.ZERO : NewestSection.commit(change);
     }
 
     /// What the transaction that started at `start` left on the key: its commit or its rollback.
@@ -289,121 +276,17 @@ public final class MvccReader implements AutoCloseable {
         if (bound(key).isBefore(start)) {
             return null;
         }
-        Newest newest = newest(key);
-        if (newest.version() == null || newest.version().at().isBefore(start)) {
-            return null;
-        }
-        Cursor cursor = writes(newest.prefix());
-        cursor.seek(newest.prefix());
-        while (standsOn(cursor, newest.prefix())) {
-            Version version = version(cursor);
-            if (version.at().isBefore(start)) {
-                return null;
-            }
-            if (version.record().isOf(start)) {
-                Check.that(
-                        version.isRollback() == version.at().equals(start),
-                        "a rollback stands at the start timestamp, a commit after it");
-                return version;
-            }
-            cursor.next();
-        }
-        return null;
+        Version own =
+                records.find(
+                        key, newestChange(key), start, version -> version.record().isOf(start));
+        Check.that(
+                own == null || own.isRollback() == own.at().equals(start),
+                "a rollback stands at the start timestamp, a commit after it");
+        return own;
     }
-
-    /// The newest version of a key, which most questions about it can be answered from. The last one
-    /// is kept: they come one after the other.
-    private Newest newest(ByteSlice key) {
-        Newest known = lastNewest;
-        if (known == null || !known.key().equals(key)) {
-            ByteSlice prefix = VersionKey.prefix(key);
-            known = new Newest(key, prefix, firstVersion(key, prefix));
-            lastNewest = known;
-        }
-        return known;
-    }
-
-    private @Nullable Version firstVersion(ByteSlice key, ByteSlice prefix) {
-        KeyHead head = head(key);
-        if (head != null) {
-            KeyHead.Stored newest = head.newest();
-            return newest == null
-                    ? null
-                    : new Version(newest.at(), WriteRecord.decode(newest.bytes()));
-        }
-        Cursor cursor = writes(prefix);
-        cursor.seek(prefix);
-        return standsOn(cursor, prefix) ? version(cursor) : null;
-    }
-
-    private record Newest(ByteSlice key, ByteSlice prefix, @Nullable Version version) {}
 
     @Override
     public void close() {
-        if (writes != null) {
-            writes.close();
-        }
-    }
-
-    /// From where the cursor stands: the first record of the key that changed its value. The cursor
-    /// is left there.
-    static @Nullable WriteRecord firstChange(Cursor cursor, ByteSlice prefix) {
-        while (standsOn(cursor, prefix)) {
-            WriteRecord record = WriteRecord.decode(cursor.value());
-            switch (record.kind()) {
-                case PUT, DELETE -> {
-                    return record;
-                }
-                case LOCK, ROLLBACK -> {
-                    if (record.lastChange() == null) {
-                        cursor.next();
-                    } else {
-                        cursor.seek(VersionKey.withTimestamp(prefix, record.lastChange()));
-                    }
-                }
-            }
-        }
-        return null;
-    }
-
-    /// What a record makes of the key's value; null after a DELETE.
-    static @Nullable ByteSlice value(
-            EngineSnapshot snapshot, ByteSlice prefix, WriteRecord record) {
-        return switch (record.kind()) {
-            case PUT -> {
-                if (record.shortValue() != null) {
-                    yield record.shortValue();
-                }
-                ByteSlice at = VersionKey.withTimestamp(prefix, record.start());
-                yield Check.present(
-                        snapshot.get(Family.DEFAULT, at), "a PUT has its value here or in DEFAULT");
-            }
-            case DELETE, LOCK, ROLLBACK -> null;
-        };
-    }
-
-    /// What the key's value will be once the lock's transaction is committed there.
-    static @Nullable ByteSlice value(EngineSnapshot snapshot, ByteSlice prefix, LockRecord lock) {
-        return value(snapshot, prefix, WriteRecord.committing(lock));
-    }
-
-    static boolean standsOn(Cursor cursor, ByteSlice prefix) {
-        return cursor.valid() && VersionKey.isOf(cursor.key(), prefix);
-    }
-
-    private static Version version(Cursor cursor) {
-        return new Version(VersionKey.timestamp(cursor.key()), WriteRecord.decode(cursor.value()));
-    }
-
-    private Cursor writes(ByteSlice prefix) {
-        if (writes == null) {
-            ByteSlice end = range.end();
-            writes =
-                    new KeyCursor(
-                            snapshot,
-                            VersionKey.prefix(range.start()),
-                            end == null ? null : VersionKey.prefix(end));
-        }
-        return writes.of(prefix);
+        records.close();
     }
 }

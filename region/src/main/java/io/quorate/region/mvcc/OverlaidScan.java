@@ -5,6 +5,8 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowPrograms;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.region.skip.SkippingCursor;
 import io.quorate.region.skip.SkippingSnapshot;
 import java.util.ArrayList;
@@ -110,11 +112,11 @@ final class OverlaidScan {
                 if (view.isBlockedBy(lock)) {
                     locked.add(new Place(locks.key(), null, lock.info(locks.key())));
                 } else if (view.seesThrough(lock)) {
-                    ByteSlice prefix = VersionKey.prefix(locks.key());
                     locked.add(
                             new Place(
                                     locks.key(),
-                                    MvccReader.value(snapshot.engine(), prefix, lock),
+                                    snapshot.engine()
+                                            .value(locks.key(), WriteRecord.committing(lock)),
                                     null));
                 }
             }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads rows by their keys: from the cache, or else from a snapshot, and then into the cache.
 public final class PointReads {
+    /// Keys that are read together: about a megabyte of inline values at most.
+    private static final int BATCH_KEYS = 128;
+
     private PointReads() {}
 
     /// What is seen at some keys.
@@ -30,35 +33,51 @@ public final class PointReads {
             ReadView view,
             CachedRows.Reader cache) {
         List<@Nullable ByteSlice> values = new ArrayList<>(keys.size());
-        List<MvccReader.@Nullable Seen> cached = new ArrayList<>(keys.size());
-        List<ByteSlice> unknown = new ArrayList<>(0);
-        for (ByteSlice key : keys) {
-            // The head may be newer than the snapshot, so a key is judged by one of them alone.
-            ByteSlice head = cache.get(key);
-            MvccReader.Seen seen = head == null ? null : KeyHead.decode(head).seenBy(key, view);
-            cached.add(seen);
-            if (seen == null) {
-                unknown.add(key);
-            }
-        }
         long bytes = 0;
         try (MvccReader reader = new MvccReader(snapshot, region)) {
-            if (!unknown.isEmpty()) {
-                reader.expectLocksOf(unknown);
-            }
-            while (values.size() < keys.size() && (values.isEmpty() || bytes < bytesMax)) {
-                MvccReader.Seen seen = cached.get(values.size());
-                if (seen == null) {
-                    seen = reader.lookAndCache(keys.get(values.size()), view, cache);
+            for (int from = 0; from < keys.size(); from += BATCH_KEYS) {
+                List<ByteSlice> batch =
+                        keys.subList(from, Math.min(from + BATCH_KEYS, keys.size()));
+                for (MvccReader.Seen ofHead : fromHeads(reader, batch, view, cache)) {
+                    MvccReader.Seen seen =
+                            ofHead == null ? reader.look(keys.get(values.size()), view) : ofHead;
+                    if (seen.blocking() != null) {
+                        return new Found(seen.blocking(), List.of());
+                    }
+                    ByteSlice value = seen.value();
+                    values.add(value);
+                    bytes += value == null ? 0 : value.length();
+                    if (bytes >= bytesMax) {
+                        return new Found(null, values);
+                    }
                 }
-                if (seen.blocking() != null) {
-                    return new Found(seen.blocking(), List.of());
-                }
-                ByteSlice value = seen.value();
-                values.add(value);
-                bytes += value == null ? 0 : value.length();
             }
         }
         return new Found(null, values);
+    }
+
+    /// What the heads of some keys show; null for a key that needs an older version or a long value.
+    private static List<MvccReader.@Nullable Seen> fromHeads(
+            MvccReader reader, List<ByteSlice> keys, ReadView view, CachedRows.Reader cache) {
+        List<MvccReader.@Nullable Seen> seen = new ArrayList<>(keys.size());
+        List<ByteSlice> missed = new ArrayList<>(0);
+        for (ByteSlice key : keys) {
+            // The head may be newer than the snapshot, so a key is judged by one of them alone.
+            ByteSlice head = cache.get(key);
+            seen.add(head == null ? null : KeyHead.decode(head).seenBy(key, view));
+            if (seen.getLast() == null) {
+                missed.add(key);
+            }
+        }
+        if (!missed.isEmpty()) {
+            List<MvccReader.@Nullable Seen> stored = reader.lookAndCache(missed, view, cache);
+            int next = 0;
+            for (int i = 0; i < seen.size(); i++) {
+                if (seen.get(i) == null) {
+                    seen.set(i, stored.get(next++));
+                }
+            }
+        }
+        return seen;
     }
 }

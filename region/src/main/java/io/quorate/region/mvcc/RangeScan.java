@@ -2,12 +2,14 @@ package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.layout.KeyRecords;
+import io.quorate.region.layout.NewestSection;
 import io.quorate.region.skip.SkippingCursor;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.tso.api.Timestamp;
@@ -22,12 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// of the range that was read. Locks come and go, and RocksDB steps over each that is gone: looking for
 /// them beyond that part would make every page of a table that was just written as dear as the table.
 ///
-/// Most keys have one version or few, so the cursor first walks a few steps to the version it wants
-/// or to the next key, and seeks only when that was not enough: a seek costs as much as many steps. Keys without a row are
-/// reported to the [SkippingCursor], so that the next scan jumps them.
+/// It walks the newest change of each key, and looks into the history only where that is after the reader's timestamp. Keys
+/// without a row are reported to the [SkippingCursor], so that the next scan jumps them.
 public final class RangeScan implements AutoCloseable {
-    /// Steps before a seek.
-    private static final int STEPS_MAX = 8;
 
     private static final int KEYS_PER_PAUSE = 128;
 
@@ -44,7 +43,9 @@ public final class RangeScan implements AutoCloseable {
     private final boolean reverse;
     private final SkippingCursor writes;
 
-    /// Of the records of the key that was visited last.
+    private final KeyRecords history;
+
+    /// The newest change of the key that was visited last.
     private Timestamp newestOfKey = Timestamp.ZERO;
 
     /// What [#look] returned last.
@@ -55,13 +56,8 @@ public final class RangeScan implements AutoCloseable {
         this.range = range;
         this.view = view;
         this.reverse = reverse;
-        ByteSlice end = range.end();
-        writes =
-                snapshot.versions(
-                        VersionKey.prefix(range.start()),
-                        end == null ? null : VersionKey.prefix(end),
-                        view.read(),
-                        reverse);
+        writes = snapshot.versions(range, view.read(), reverse);
+        history = new KeyRecords(snapshot.engine(), range);
     }
 
     /// What a scan found. Where a lock was met nothing else is told.
@@ -131,6 +127,7 @@ public final class RangeScan implements AutoCloseable {
 
     @Override
     public void close() {
+        history.close();
         writes.close();
     }
 
@@ -140,7 +137,7 @@ public final class RangeScan implements AutoCloseable {
             BooleanSupplier hasTime,
             ReplicaCache.Fill fill,
             RowPrograms.@Nullable Memo earlier) {
-        boolean readsKeys = run.readsKeys();
+
         List<ReplicaCache.Candidate> candidates = new ArrayList<>();
         ByteSlice from = range.start();
         boolean wantsMore = true;
@@ -153,16 +150,15 @@ public final class RangeScan implements AutoCloseable {
                 run.beginMemo();
             }
             Timestamp newest = Timestamp.ZERO;
-            ByteSlice last = VersionKey.prefixOf(writes.key());
+            ByteSlice last = writes.key();
             int keys = 0;
             long bytes = 0;
             while (keys < Math.min(left, KEYS_PER_CACHED_RANGE) && wantsMore && writes.valid()) {
-                last = VersionKey.prefixOf(writes.key());
+                last = writes.key();
                 ByteSlice value = visit(last);
                 newest = Timestamp.max(newest, newestOfKey);
                 if (value != null) {
-                    ByteSlice key = readsKeys ? VersionKey.userKeyOf(last) : ByteSlice.EMPTY;
-                    wantsMore = run.take(key, value);
+                    wantsMore = run.take(last, value);
                     bytes += value.length();
                 }
 
@@ -174,7 +170,7 @@ public final class RangeScan implements AutoCloseable {
             newest = Timestamp.max(newest, writes.newestSkipped());
             left -= keys + (int) (bytes / ProgramFeed.BYTES_PER_KEY);
             boolean isLast = wantsMore && !writes.valid();
-            ByteSlice behind = isLast ? range.end() : VersionKey.userKeyOf(last).successor();
+            ByteSlice behind = isLast ? range.end() : last.successor();
             boolean isWorthIt = caches && fill.isWorth(keys);
             RowPrograms.Memo memo =
                     isWorthIt && !newest.isAfter(view.read())
@@ -204,14 +200,13 @@ public final class RangeScan implements AutoCloseable {
     @Nullable ByteSlice look(
             ByteSlice from, int keysMax, BiConsumer<ByteSlice, @Nullable ByteSlice> places) {
         if (!from.equals(lookedUpTo)) {
-            writes.beginAt(VersionKey.prefix(from));
+            writes.beginAt(from);
         }
         for (int keys = 0; keys < keysMax && writes.valid(); keys++) {
-            ByteSlice prefix = VersionKey.prefixOf(writes.key());
-            places.accept(VersionKey.userKeyOf(prefix), visit(prefix));
+            ByteSlice key = writes.key();
+            places.accept(key, visit(key));
         }
-        lookedUpTo =
-                writes.valid() ? VersionKey.userKeyOf(VersionKey.prefixOf(writes.key())) : null;
+        lookedUpTo = writes.valid() ? writes.key() : null;
         return lookedUpTo;
     }
 
@@ -220,10 +215,9 @@ public final class RangeScan implements AutoCloseable {
         long bytes = 0;
         writes.begin();
         while (writes.valid() && rows.size() < limit && bytes < bytesMax) {
-            ByteSlice prefix = VersionKey.prefixOf(writes.key());
-            ByteSlice value = visit(prefix);
+            ByteSlice key = writes.key();
+            ByteSlice value = visit(key);
             if (value != null) {
-                ByteSlice key = VersionKey.userKeyOf(prefix);
                 rows.add(new KeyValue(key, value));
                 bytes += key.length() + value.length();
             }
@@ -251,18 +245,17 @@ public final class RangeScan implements AutoCloseable {
                 return new Page(null, rows, each.start());
             }
             ByteSlice end = each.end();
-            ByteSlice behind = end == null ? null : VersionKey.prefix(end);
-            writes.beginAt(VersionKey.prefix(each.start()));
+
+            writes.beginAt(each.start());
             ByteSlice resumeAt = null;
-            for (int left = limit; left > 0 && isBefore(writes, behind); ) {
+            for (int left = limit; left > 0 && isBefore(writes, end); ) {
                 if (bytes >= (long) PAGES_PER_RANGE_MAX * bytesMax) {
                     resumeAt = rows.getLast().key().successor();
                     break;
                 }
-                ByteSlice prefix = VersionKey.prefixOf(writes.key());
-                ByteSlice value = visit(prefix);
+                ByteSlice key = writes.key();
+                ByteSlice value = visit(key);
                 if (value != null) {
-                    ByteSlice key = VersionKey.userKeyOf(prefix);
                     rows.add(new KeyValue(key, value));
                     bytes += key.length() + value.length();
                     left--;
@@ -281,7 +274,7 @@ public final class RangeScan implements AutoCloseable {
         return new Page(null, rows, null);
     }
 
-    private static boolean isBefore(Cursor cursor, @Nullable ByteSlice end) {
+    private static boolean isBefore(SkippingCursor cursor, @Nullable ByteSlice end) {
         return cursor.valid() && (end == null || cursor.key().compareTo(end) < 0);
     }
 
@@ -312,88 +305,15 @@ public final class RangeScan implements AutoCloseable {
     }
 
     /// The value of the key on which the cursor stands, or null. Leaves it on the next key.
-    private @Nullable ByteSlice visit(ByteSlice prefix) {
-        ByteSlice value = reverse ? visibleBackwards(prefix) : visibleForwards(prefix);
-        leaveKey(prefix);
-        writes.passed(
-                prefix, value == null && !newestOfKey.isAfter(view.read()) ? newestOfKey : null);
-        return value;
-    }
-
-    /// Stands on the newest version of the key.
-    private @Nullable ByteSlice visibleForwards(ByteSlice prefix) {
-        Timestamp read = view.read();
-        for (int steps = 0; steps < STEPS_MAX; steps++) {
-            if (!MvccReader.standsOn(writes, prefix)) {
-                return null;
-            }
-            Timestamp version = VersionKey.timestamp(writes.key());
-            if (steps == 0) {
-                newestOfKey = version;
-            }
-            if (!version.isAfter(read)) {
-                return changedValue(prefix);
-            }
-            writes.next();
-        }
-        writes.seek(VersionKey.withTimestamp(prefix, read));
-        return changedValue(prefix);
-    }
-
-    /// Stands on the oldest version of the key; the last change met before `read` counts.
-    private @Nullable ByteSlice visibleBackwards(ByteSlice prefix) {
-        Timestamp read = view.read();
-        WriteRecord visible = null;
-        for (int steps = 0; steps < STEPS_MAX; steps++) {
-            boolean isOnKey = MvccReader.standsOn(writes, prefix);
-            if (isOnKey) {
-                newestOfKey = VersionKey.timestamp(writes.key());
-            }
-            if (!isOnKey || newestOfKey.isAfter(read)) {
-                return visible == null
-                        ? null
-                        : MvccReader.value(snapshot.engine(), prefix, visible);
-            }
-            WriteRecord record = WriteRecord.decode(writes.value());
-            switch (record.kind()) {
-                case PUT, DELETE -> visible = record;
-                case LOCK, ROLLBACK -> {}
-            }
-            writes.previous();
-        }
-        writes.seek(prefix);
-        ByteSlice value = visibleForwards(prefix);
-        writes.seekForPrevious(prefix);
-        return value;
-    }
-
-    private @Nullable ByteSlice changedValue(ByteSlice prefix) {
-        WriteRecord record = MvccReader.firstChange(writes, prefix);
-        return record == null ? null : MvccReader.value(snapshot.engine(), prefix, record);
-    }
-
-    private void leaveKey(ByteSlice prefix) {
+    private @Nullable ByteSlice visit(ByteSlice key) {
         Cancellation.step();
-        for (int steps = 0; steps < STEPS_MAX; steps++) {
-            if (!MvccReader.standsOn(writes, prefix)) {
-                break;
-            }
-            step(writes);
-        }
-        if (MvccReader.standsOn(writes, prefix)) {
-            if (reverse) {
-                writes.seekForPrevious(prefix);
-            } else {
-                writes.seek(VersionKey.withTimestamp(prefix, Timestamp.ZERO).successor());
-            }
-        }
-    }
-
-    private void step(Cursor cursor) {
-        if (reverse) {
-            cursor.previous();
-        } else {
-            cursor.next();
-        }
+        ByteSlice newest = writes.value();
+        newestOfKey = NewestSection.commit(newest);
+        boolean isVisible = !newestOfKey.isAfter(view.read());
+        ByteSlice value =
+                snapshot.engine()
+                        .value(key, isVisible ? newest : history.olderChangeAt(key, view.read()));
+        writes.pass(isVisible && value == null ? newestOfKey : null);
+        return value;
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.region.api.CommittedTxn;
+import io.quorate.region.format.LockRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 

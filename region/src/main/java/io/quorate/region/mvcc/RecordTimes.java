@@ -1,6 +1,7 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.format.VersionKey;
 import io.quorate.tso.api.Timestamp;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -18,7 +19,7 @@ public final class RecordTimes {
 
     /// The newest record by key hash, shared by the replicas of a store. A collision only raises a bound.
     public static final class Table {
-        private static final int SLOTS = 1 << 13;
+        private static final int SLOTS = 1 << 15;
 
         private final AtomicLongArray newest = new AtomicLongArray(SLOTS);
 

@@ -8,6 +8,10 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.Version;
+import io.quorate.region.layout.KeyRecords;
+import io.quorate.region.layout.NewestSection;
 import io.quorate.region.skip.SkippingCursor;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.tso.api.Timestamp;
@@ -22,14 +26,19 @@ public final class SpanCheck {
 
     private final SkippingSnapshot snapshot;
     private final SkippingCursor writes;
+    private final KeyRecords history;
     private final RegionRequest.Validate request;
     private final ReadView view;
     private int keysLeft = KEYS_MAX;
 
     private SpanCheck(
-            SkippingSnapshot snapshot, SkippingCursor writes, RegionRequest.Validate request) {
+            SkippingSnapshot snapshot,
+            SkippingCursor writes,
+            KeyRecords history,
+            RegionRequest.Validate request) {
         this.snapshot = snapshot;
         this.writes = writes;
+        this.history = history;
         this.request = request;
         this.view = new ReadView(request.commit(), request.resolved());
     }
@@ -37,14 +46,9 @@ public final class SpanCheck {
     /// @param region holds the start of the first span
     public static RegionReply.Validated run(
             SkippingSnapshot snapshot, KeyRange region, RegionRequest.Validate request) {
-        ByteSlice end = region.end();
-        try (SkippingCursor writes =
-                snapshot.versions(
-                        VersionKey.prefix(region.start()),
-                        end == null ? null : VersionKey.prefix(end),
-                        request.snapshot(),
-                        false)) {
-            return new SpanCheck(snapshot, writes, request).checkAll(region);
+        try (SkippingCursor writes = snapshot.versions(region, request.snapshot(), false);
+                KeyRecords history = new KeyRecords(snapshot.engine(), region)) {
+            return new SpanCheck(snapshot, writes, history, request).checkAll(region);
         }
     }
 
@@ -71,43 +75,33 @@ public final class SpanCheck {
     }
 
     private RegionReply.Validated checkVersions(KeyRange span) {
-        ByteSlice end = span.end();
-        ByteSlice behind = end == null ? null : VersionKey.prefix(end);
-        writes.beginAt(VersionKey.prefix(span.start()));
-        while (writes.valid() && (behind == null || writes.key().compareTo(behind) < 0)) {
-            ByteSlice prefix = VersionKey.prefixOf(writes.key());
+        writes.beginAt(span.start());
+        while (writes.valid() && span.contains(writes.key())) {
+            ByteSlice key = writes.key();
             if (keysLeft-- <= 0) {
-                return new RegionReply.Validated(null, VersionKey.userKeyOf(prefix));
+                return new RegionReply.Validated(null, key);
             }
-            KeyError conflict = checkKey(prefix);
+            KeyError conflict = checkKey(key, writes.value());
             if (conflict != null) {
                 return new RegionReply.Validated(conflict, null);
             }
-            writes.passed(prefix, null);
+            writes.pass(null);
             Cancellation.step();
         }
         return new RegionReply.Validated(null, null);
     }
 
-    /// From the newest record of a key on; leaves the cursor behind the key if there is no conflict.
-    private @Nullable KeyError checkKey(ByteSlice prefix) {
-        while (MvccReader.standsOn(writes, prefix)) {
-            Timestamp at = VersionKey.timestamp(writes.key());
-            if (!at.isAfter(request.snapshot())) {
-                writes.next();
-                if (MvccReader.standsOn(writes, prefix)) {
-                    writes.seek(VersionKey.withTimestamp(prefix, Timestamp.ZERO).successor());
-                }
-                return null;
+    private @Nullable KeyError checkKey(ByteSlice key, ByteSlice newest) {
+        ByteSlice entry =
+                NewestSection.commit(newest).isAfter(request.commit())
+                        ? history.olderChangeAt(key, request.commit())
+                        : newest;
+        while (entry != null && NewestSection.commit(entry).isAfter(request.snapshot())) {
+            Version change = NewestSection.version(entry);
+            if (!change.record().start().equals(request.start())) {
+                return new KeyError.WriteConflict(key, change.record().start(), change.at());
             }
-            if (!at.isAfter(request.commit())) {
-                WriteRecord record = WriteRecord.decode(writes.value());
-                if (record.changesValue() && !record.start().equals(request.start())) {
-                    return new KeyError.WriteConflict(
-                            VersionKey.userKeyOf(prefix), record.start(), at);
-                }
-            }
-            writes.next();
+            entry = history.olderChangeAt(key, new Timestamp(change.at().value() - 1));
         }
         return null;
     }

@@ -6,7 +6,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.mvcc.LockRecord;
+import io.quorate.region.format.LockRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

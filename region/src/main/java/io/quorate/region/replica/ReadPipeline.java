@@ -22,8 +22,8 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.format.LockRecord;
 import io.quorate.region.mvcc.CachedScan;
-import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.PointReads;
 import io.quorate.region.mvcc.ProgramFeed;
 import io.quorate.region.mvcc.RangeScan;
@@ -334,7 +334,8 @@ final class ReadPipeline {
                                     snapshot,
                                     query,
                                     here,
-                                    view(query.until(), request.resolved(), List.of()));
+                                    view(query.until(), request.resolved(), List.of()),
+                                    () -> machine.changes().changedSince(snapshot, query.since()));
                 });
     }
 

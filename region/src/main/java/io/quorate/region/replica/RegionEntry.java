@@ -31,6 +31,7 @@ sealed interface RegionEntry {
     int INGEST = 8;
     int INGEST_WITH_LOCKS = 9;
     int CHECKSUM = 10;
+    int INGEST_NEWEST = 11;
 
     /// Room for the version, type, epoch and timestamps.
     int HEADER_BYTES = 48;
@@ -83,9 +84,13 @@ sealed interface RegionEntry {
                 putWrites(out, write.writes);
             }
             case Ingest ingest -> {
-                boolean hasLocks = !ingest.files.locks().isEmpty();
-                out.putByte(hasLocks ? INGEST_WITH_LOCKS : INGEST);
+                KeyRange keys = ingest.files.sectionKeys();
+                boolean hasLocks = keys != null || !ingest.files.locks().isEmpty();
+                out.putByte(keys != null ? INGEST_NEWEST : hasLocks ? INGEST_WITH_LOCKS : INGEST);
                 putEpoch(out, ingest.epoch);
+                if (keys != null) {
+                    Codecs.of(KeyRange.class).write(keys, out);
+                }
                 out.putLong(ingest.opensFor == null ? 0 : ingest.opensFor.value());
                 out.putLong(ingest.files.commit().value());
                 out.putVarLong(ingest.files.bytes());
@@ -145,6 +150,10 @@ sealed interface RegionEntry {
                     (long) ByteWriter.sizeOf(ingest.files.values())
                             + ByteWriter.sizeOf(ingest.files.records())
                             + ByteWriter.sizeOf(ingest.files.locks());
+            KeyRange keys = ingest.files.sectionKeys();
+            if (keys != null && keys.end() != null) {
+                bytes += (long) ByteWriter.sizeOf(keys.start()) + ByteWriter.sizeOf(keys.end());
+            }
         }
         return Math.toIntExact(bytes);
     }
@@ -173,8 +182,7 @@ sealed interface RegionEntry {
                     case WRITE -> new Write(epoch, null, getWrites(in));
                     case OPENING_WRITE ->
                             new Write(epoch, new Timestamp(in.getLong()), getWrites(in));
-                    case INGEST, INGEST_WITH_LOCKS ->
-                            getIngest(epoch, type == INGEST_WITH_LOCKS, in);
+                    case INGEST, INGEST_WITH_LOCKS, INGEST_NEWEST -> getIngest(epoch, type, in);
                     case SPLIT, AUTOMATIC_SPLIT -> getSplit(epoch, type == SPLIT, in);
                     case MERGE -> new Merge(epoch, Codecs.of(MergeStep.class).read(in));
                     case CHECKSUM -> new Checksum(epoch, in.getLong());
@@ -220,7 +228,9 @@ sealed interface RegionEntry {
         return batch;
     }
 
-    private static Ingest getIngest(RegionEpoch epoch, boolean hasLocks, ByteReader in) {
+    private static Ingest getIngest(RegionEpoch epoch, int type, ByteReader in) {
+        boolean hasLocks = type != INGEST;
+        KeyRange keys = type == INGEST_NEWEST ? Codecs.of(KeyRange.class).read(in) : null;
         long start = in.getLong();
         return new Ingest(
                 epoch,
@@ -230,7 +240,8 @@ sealed interface RegionEntry {
                         in.getVarLong(),
                         in.getBytes(),
                         in.getBytes(),
-                        hasLocks ? in.getBytes() : ByteSlice.EMPTY));
+                        hasLocks ? in.getBytes() : ByteSlice.EMPTY,
+                        keys));
     }
 
     private static Split getSplit(RegionEpoch epoch, boolean isManual, ByteReader in) {

@@ -14,18 +14,19 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
-import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.cache.RowCache;
 import io.quorate.region.command.VersionFiles;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.HeadUpdates;
 import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.mvcc.Retention;
-import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.replica.state.RegionRecords.Applied;
@@ -46,7 +47,10 @@ import org.jspecify.annotations.Nullable;
 /// Applies a region's log to the engine. Entries that come together become one batch, which holds
 /// the mark of the last of them as well, so data and mark are never apart, not even after a crash.
 final class RegionMachine implements StateMachine {
-    private final StorageEngine engine;
+    /// A batch ends after the entry that brings it to this size. A short write may move a value of several kilobytes.
+    private static final int BATCH_WRITES_MAX = 2_048;
+
+    private final VersionEngine engine;
     private final StoreRanges ranges;
     private final MergedReplicas merged;
     private final Lock installing;
@@ -54,6 +58,7 @@ final class RegionMachine implements StateMachine {
     private final RecordTimes recordTimes;
     private final LockRemovals lockRemovals;
     private final RegionSize size;
+    private final ChangeIndex changes;
     private final Listener listener;
 
     /// Written by the applying thread only.
@@ -124,7 +129,7 @@ final class RegionMachine implements StateMachine {
 
     /// What the machines of a store share; see [ReplicaContext].
     record Surroundings(
-            StorageEngine engine,
+            VersionEngine engine,
             StoreRanges ranges,
             MergedReplicas merged,
             ReadWriteLock installs,
@@ -161,6 +166,7 @@ final class RegionMachine implements StateMachine {
                         : RegionRecords.applied(engine, descriptor.id());
         recordTimes = new RecordTimes(context.recordTimes());
         recordTimes.addAll(applied.newest());
+        changes = new ChangeIndex(engine, descriptor.id(), applied.newest());
         retention = RegionRecords.retention(engine, descriptor.id());
         members = isUnborn() ? null : RegionRecords.members(engine, descriptor.id());
         mergeState =
@@ -196,6 +202,10 @@ final class RegionMachine implements StateMachine {
 
     LockRemovals lockRemovals() {
         return lockRemovals;
+    }
+
+    ChangeIndex changes() {
+        return changes;
     }
 
     RegionSize size() {
@@ -349,6 +359,7 @@ final class RegionMachine implements StateMachine {
                 // read.
                 RegionDescriptor stored = RegionRecords.descriptor(engine, descriptor.id());
                 EngineBatch records = new EngineBatch();
+                ChangeIndex.delete(engine, descriptor.id());
                 RegionRecords.delete(records, descriptor.id());
                 engine.write(records);
                 if (stored != null) {
@@ -427,6 +438,7 @@ final class RegionMachine implements StateMachine {
         EngineBatch records = new EngineBatch();
         RegionRecords.putRetention(records, replacement.id(), label.retention());
         RegionRecords.putSwept(records, replacement.id(), Timestamp.ZERO);
+        changes.raiseFloor(records, label.newest());
         RegionRecords.putDescriptor(records, replacement);
         RegionRecords.putApplied(records, replacement.id(), reached);
         RegionRecords.putMembers(records, replacement.id(), snapshot.members());
@@ -474,7 +486,8 @@ final class RegionMachine implements StateMachine {
             for (int i = 0; i < entries.size(); i++) {
                 // Files do not wait for the batch, and must not overtake the locks that they
                 // replace.
-                if (decoded.get(i) instanceof RegionEntry.Ingest
+                if ((decoded.get(i) instanceof RegionEntry.Ingest
+                                || batch.writes.writes().size() >= BATCH_WRITES_MAX)
                         && !batch.writes.isEmpty()
                         && !batch.isLost) {
                     write(batch);
@@ -503,6 +516,7 @@ final class RegionMachine implements StateMachine {
         if (!batch.mergeState.equals(mergeState)) {
             RegionRecords.putMergeState(batch.writes, batch.descriptor.id(), batch.mergeState);
         }
+        changes.addKeysOf(batch.writes, batch.applied.index());
         cache.beginWrite(() -> changedKeys(batch.writes));
         cache.dead().beginWrite(batch.writes);
         engine.write(batch.writes);
@@ -664,6 +678,7 @@ final class RegionMachine implements StateMachine {
                     retention.raised(theirs.safePoint(), false).raised(theirs.collected(), true);
             Applied written = RegionRecords.applied(engine, source.id());
             recordTimes.addAll(written.newest());
+            changes.raiseFloor(writes, written.newest());
             applied =
                     applied.withWritten(
                             applied.unswept() + written.unswept(),
@@ -739,9 +754,10 @@ final class RegionMachine implements StateMachine {
             }
             VersionFiles files = ingest.files();
             recordTimes.addAll(files.commit());
-            files.ingestInto(
-                    Check.present(engine.sstFormat(), "all engines ingest, or none"),
-                    cache::invalidateAll);
+            if (!files.records().isEmpty()) {
+                changes.addFile(files.sectionKeys(), files.commit(), applied.index());
+            }
+            files.ingestInto(engine, descriptor.range(), cache::invalidateAll);
 
             versionBytes += files.bytes();
             applied =

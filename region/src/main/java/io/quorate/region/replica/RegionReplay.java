@@ -13,6 +13,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.RowCache;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.RecordTimes;
@@ -56,7 +57,7 @@ public final class RegionReplay {
             boolean isIntact) {}
 
     /// Finishes the snapshots that were being installed.
-    public RegionReplay(Env env, StoredLog log, StorageEngine engine) {
+    public RegionReplay(Env env, StoredLog log, VersionEngine engine) {
         this.log = log;
         this.engine = engine;
         StoreRanges ranges = new StoreRanges(env.clock(), engine::flush, _ -> false);

@@ -7,9 +7,9 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RowPrograms;
-import io.quorate.region.api.StorageEngine;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.RowCache;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.StoreRanges;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// @param readFloor the timestamp up to which every region of the store counts as read
 public record ReplicaContext(
         Env env,
-        StorageEngine engine,
+        VersionEngine engine,
         TimestampOracle oracle,
         RegionFaults faults,
         RowPrograms programs,

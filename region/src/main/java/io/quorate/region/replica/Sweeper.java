@@ -8,6 +8,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeadUpdates;
+import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Deletes what nobody can see any more from a replica's data, a page at a time. Each replica does so by
 /// itself: what one has deleted and another one not yet, no read and no command can tell.
 final class Sweeper {
-    private static final int PAGE_RECORDS = 2_048;
+    private static final int PAGE_RECORDS = 512;
 
     /// It rests so many times as long as it works, for the sake of those who wait for answers.
     private static final int REST_SHARE = 4;
@@ -26,7 +27,7 @@ final class Sweeper {
     /// After a page that was mostly live, as after a load. Where the sweep falls behind, pages cease to be so.
     private static final int CLEAN_REST_SHARE = 48;
 
-    /// A sweep is worth it when that part of a region was written anew, or so many records.
+    /// A sweep is worth it when that part of a region's history was written anew, or so many records.
     private static final int GARBAGE_SHARE = 10;
 
     private static final long GARBAGE_ALWAYS_WORTH_IT = 50_000;
@@ -68,7 +69,7 @@ final class Sweeper {
         return swept.isBefore(machine.retention().collected());
     }
 
-    /// Goes through the whole region, unless it is stopped.
+    /// Goes through the region's history, unless it is stopped.
     void run(BooleanSupplier stopped) {
         Env env = context.env();
         Timestamp until = machine.retention().collected();
@@ -109,6 +110,7 @@ final class Sweeper {
                                     * (env.clock().nanos() - began));
         }
         swept.markIn(context.engine());
+        ChangeIndex.trim(context.engine(), machine.descriptor().id(), until);
         kept = Math.max(0, left);
         machine.size().invalidate();
         EngineBatch record = new EngineBatch();

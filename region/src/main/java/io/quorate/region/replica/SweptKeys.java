@@ -2,8 +2,10 @@ package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
-import io.quorate.region.api.StorageEngine;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.GarbageScan;
 import java.util.EnumMap;
 import java.util.Map;
@@ -17,6 +19,7 @@ final class SweptKeys {
     private final Map<Family, Bounds> deleted = new EnumMap<>(Family.class);
     private long records;
     private long deletes;
+    private long replacedBytes;
 
     /// Both inclusive.
     private record Bounds(ByteSlice first, ByteSlice last) {
@@ -29,14 +32,22 @@ final class SweptKeys {
 
     void add(GarbageScan.Page page) {
         records += page.records();
+        replacedBytes += page.replacedBytes();
         for (EngineBatch.Write delete : page.garbage().writes()) {
             deletes++;
             deleted.merge(delete.family(), new Bounds(delete.key(), delete.key()), Bounds::with);
         }
     }
 
-    void markIn(StorageEngine engine) {
+    void markIn(VersionEngine engine) {
         deleted.forEach((family, bounds) -> {
+            if (family == Family.WRITE) {
+                engine.markReplaced(
+                        new KeyRange(
+                                VersionKey.userKey(bounds.first()),
+                                VersionKey.userKey(bounds.last()).successor()),
+                        replacedBytes);
+            }
             if (family == Family.DEFAULT || deletes * DELETED_SHARE >= records) {
                 engine.markGarbage(family, bounds.first(), bounds.last().successor());
             }

@@ -1,29 +1,38 @@
 package io.quorate.region.skip;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
+import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineSnapshot.Cursor;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.VersionSnapshot;
+import org.jspecify.annotations.Nullable;
 
-/// Where the records of one user key begin and end in a family. Spans end only there: one that held a deletion without
-/// the versions that it hides would bring them back.
+/// What a span of user keys is empty of.
 enum Layout {
-    /// A prefix that begins no other key, then a timestamp.
-    VERSIONS(Family.WRITE),
-    LOCKS(Family.LOCK);
+    VERSIONS,
+    LOCKS;
 
-    final Family family;
-
-    Layout(Family family) {
-        this.family = family;
+    /// The user key at which a write may add a row or a lock; null if there is none.
+    @Nullable ByteSlice addedKey(EngineBatch.Write write) {
+        ByteSlice value = write.value();
+        if (value == null) {
+            return null;
+        }
+        if (this == LOCKS) {
+            return write.family() == Family.LOCK ? write.key() : null;
+        }
+        return write.family() == Family.WRITE && WriteRecord.isChange(value)
+                ? VersionKey.userKey(write.key())
+                : null;
     }
 
-    ByteSlice startOf(ByteSlice record) {
-        return this == LOCKS ? record : record.slice(0, record.length() - Long.BYTES);
-    }
-
-    ByteSlice endOf(ByteSlice start) {
+    /// @param tombstonesMax 0 for a cursor that never gives up
+    Cursor open(VersionSnapshot snapshot, KeyRange range, int tombstonesMax) {
         return this == LOCKS
-                ? start.successor()
-                : Check.present(start.prefixEnd(), "a prefix ends below 0xff");
+                ? snapshot.impatientCursor(Family.LOCK, range.start(), range.end(), tombstonesMax)
+                : snapshot.newestChanges(range, tombstonesMax);
     }
 }

@@ -2,25 +2,24 @@ package io.quorate.region.skip;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /// A cursor that jumps the spans which are dead for its reader, and finds new ones.
 ///
 /// The engine steps over its tombstones within one move, unseen. So the cursor below gives up after a few, and a second
-/// one, bounded by the next span, takes the detour. A scan [begins][#begin], and reports each key once it has
-/// [left][#passed] it; moves in between stay within that key or leave it in the scan's direction.
-public final class SkippingCursor implements Cursor {
+/// one, bounded by the next span, takes the detour. It moves over user keys, in one direction.
+public final class SkippingCursor implements AutoCloseable {
     /// Some 20 µs.
     private static final int TOMBSTONES_MAX = 256;
 
     /// Two jumps in one run are worth joining their spans.
     private static final int JUMP_COST = DeadRun.COST_MIN / 2;
 
-    private final EngineSnapshot snapshot;
+    private final VersionSnapshot snapshot;
     private final Layout layout;
     private final ByteSlice lower;
     private final @Nullable ByteSlice upper;
@@ -47,7 +46,7 @@ public final class SkippingCursor implements Cursor {
     private long deadKeys;
 
     SkippingCursor(
-            EngineSnapshot snapshot,
+            VersionSnapshot snapshot,
             Layout layout,
             KeyRange bounds,
             SpanSet spans,
@@ -63,7 +62,7 @@ public final class SkippingCursor implements Cursor {
         this.reverse = reverse;
         this.reader = reader;
         run = reader == null ? null : new DeadRun(layout, reverse, reader);
-        quick = snapshot.impatientCursor(layout.family, lower, upper, TOMBSTONES_MAX);
+        quick = layout.open(snapshot, bounds, TOMBSTONES_MAX);
     }
 
     /// To the first record in the scan's direction.
@@ -85,11 +84,16 @@ public final class SkippingCursor implements Cursor {
         noteGap(edge);
     }
 
-    /// The cursor has just left a key.
+    /// Moves to the next key in the scan's direction.
     ///
-    /// @param key where its records begin
-    /// @param deadSince its newest record, if the reader sees that and no row; else null
-    public void passed(ByteSlice key, @Nullable Timestamp deadSince) {
+    /// @param deadSince the current key's newest change, if that is a deletion which the reader sees; else null
+    public void pass(@Nullable Timestamp deadSince) {
+        ByteSlice key = key();
+        if (reverse) {
+            previous(key);
+        } else {
+            next(key);
+        }
         if (run == null) {
             return;
         }
@@ -106,13 +110,7 @@ public final class SkippingCursor implements Cursor {
 
     /// To the next lock in the scan's direction.
     public void passLock() {
-        ByteSlice key = key();
-        if (reverse) {
-            previous();
-        } else {
-            next();
-        }
-        passed(key, null);
+        pass(null);
     }
 
     /// No record in the spans jumped so far is newer.
@@ -120,14 +118,14 @@ public final class SkippingCursor implements Cursor {
         return newestSkipped;
     }
 
-    private ByteSlice edge(ByteSlice key, boolean isUpper) {
-        return isUpper ? layout.endOf(key) : key;
+    private static ByteSlice edge(ByteSlice key, boolean isUpper) {
+        return isUpper ? key.successor() : key;
     }
 
     private void noteGap(@Nullable ByteSlice near) {
         if (run != null && gapCost > 0 && near != null) {
             ByteSlice bound = reverse ? lower : upper;
-            ByteSlice far = valid() ? edge(layout.startOf(key()), reverse) : bound;
+            ByteSlice far = valid() ? edge(key(), reverse) : bound;
             if (far != null) {
                 run.extend(near, far, newestSkipped, gapCost);
             }
@@ -135,17 +133,14 @@ public final class SkippingCursor implements Cursor {
         gapCost = 0;
     }
 
-    @Override
     public boolean valid() {
         return current != null;
     }
 
-    @Override
     public ByteSlice key() {
         return standing().key();
     }
 
-    @Override
     public ByteSlice value() {
         return standing().value();
     }
@@ -154,29 +149,7 @@ public final class SkippingCursor implements Cursor {
         return Check.present(current, "a cursor is asked only where it stands");
     }
 
-    @Override
-    public void seek(ByteSlice key) {
-        forwards(key);
-    }
-
-    @Override
-    public void seekForPrevious(ByteSlice key) {
-        backwards(key.successor());
-    }
-
-    @Override
-    public void seekToFirst() {
-        forwards(lower);
-    }
-
-    @Override
-    public void seekToLast() {
-        backwards(upper);
-    }
-
-    @Override
-    public void next() {
-        ByteSlice left = key();
+    private void next(ByteSlice left) {
         if (current != quick) {
             forwards(left.successor());
             return;
@@ -190,9 +163,7 @@ public final class SkippingCursor implements Cursor {
         }
     }
 
-    @Override
-    public void previous() {
-        ByteSlice left = key();
+    private void previous(ByteSlice left) {
         if (current != quick) {
             backwards(left);
             return;
@@ -334,7 +305,7 @@ public final class SkippingCursor implements Cursor {
             detour = null;
         }
         gapCost += DeadRun.COST_MIN;
-        detour = snapshot.cursor(layout.family, from, to);
+        detour = layout.open(snapshot, new KeyRange(from, to), 0);
         return detour;
     }
 

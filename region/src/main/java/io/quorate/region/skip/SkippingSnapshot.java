@@ -1,14 +1,14 @@
 package io.quorate.region.skip;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of the engine with the [DeadSpans] that hold for it.
 public final class SkippingSnapshot {
-    private final EngineSnapshot engine;
+    private final VersionSnapshot engine;
     private final SpanSet versions;
     private final SpanSet locks;
     private final DeadSpans.@Nullable Reader reader;
@@ -18,7 +18,7 @@ public final class SkippingSnapshot {
             SpanSet versions,
             SpanSet locks,
             DeadSpans.@Nullable Reader reader) {
-        this.engine = engine;
+        this.engine = VersionSnapshot.of(engine);
         this.versions = versions;
         this.locks = locks;
         this.reader = reader;
@@ -29,23 +29,13 @@ public final class SkippingSnapshot {
         return new SkippingSnapshot(engine, SpanSet.EMPTY, SpanSet.EMPTY, null);
     }
 
-    public EngineSnapshot engine() {
+    public VersionSnapshot engine() {
         return engine;
     }
 
-    /// Leaves out keys that have no row at `read` and no record after it.
-    ///
-    /// @param lower the version prefix of a user key, as `upper`
-    public SkippingCursor versions(
-            ByteSlice lower, @Nullable ByteSlice upper, Timestamp read, boolean reverse) {
-        return new SkippingCursor(
-                engine,
-                Layout.VERSIONS,
-                new KeyRange(lower, upper),
-                versions,
-                read,
-                reverse,
-                reader);
+    /// The entries of the newest changes. May leave out keys whose newest change is a deletion up to `read`.
+    public SkippingCursor versions(KeyRange range, Timestamp read, boolean reverse) {
+        return new SkippingCursor(engine, Layout.VERSIONS, range, versions, read, reverse, reader);
     }
 
     /// Leaves out no lock.

@@ -3,7 +3,7 @@ package io.quorate.region.skip;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.tso.api.Timestamp;
 
-/// Engine keys from `from` to `to` (exclusive) among which no record is newer than `since`, and a read at or after
+/// User keys from `from` to `to` (exclusive) among which no change is newer than `since`, and a read at or after
 /// `since` finds no row. A span of locks holds nothing at all.
 final class Span {
     private static final int OWN_BYTES = 160;

@@ -74,8 +74,9 @@ final class SpanSet {
         }
         List<ByteSlice> hits = new ArrayList<>(0);
         for (EngineBatch.Write write : batch.writes()) {
-            if (write.family() == layout.family && write.value() != null && holds(write.key())) {
-                hits.add(layout.startOf(write.key()));
+            ByteSlice key = layout.addedKey(write);
+            if (key != null && holds(key)) {
+                hits.add(key);
             }
         }
         if (hits.isEmpty()) {
@@ -92,7 +93,7 @@ final class SpanSet {
             if (first == next) {
                 left.add(span);
             } else {
-                cut(span, hits.subList(first, next), layout, left);
+                cut(span, hits.subList(first, next), left);
             }
         }
         return bounded(left);
@@ -103,12 +104,12 @@ final class SpanSet {
         return index < spans.size() && spans.get(index).from.compareTo(key) <= 0;
     }
 
-    private static void cut(Span span, List<ByteSlice> keys, Layout layout, List<Span> parts) {
+    private static void cut(Span span, List<ByteSlice> keys, List<Span> parts) {
         addPart(span, span.from, copy(keys.getFirst()), parts);
         for (int i = 1; keys.size() <= CUTS_MAX && i < keys.size(); i++) {
-            addPart(span, layout.endOf(keys.get(i - 1)), copy(keys.get(i)), parts);
+            addPart(span, keys.get(i - 1).successor(), copy(keys.get(i)), parts);
         }
-        addPart(span, layout.endOf(keys.getLast()), span.to, parts);
+        addPart(span, keys.getLast().successor(), span.to, parts);
     }
 
     private static void addPart(Span span, ByteSlice from, ByteSlice to, List<Span> parts) {

@@ -16,13 +16,12 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.TxnStatus;
+import io.quorate.region.layout.Converted;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.Retention;
-import io.quorate.region.testing.MemoryEngine;
-import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -87,7 +86,7 @@ class CommandModelTest {
     private static final class World {
         private final long seed;
         private final Random random;
-        private final StorageEngine engine = new MemoryEngine(new MemoryStorage());
+        private final StorageEngine engine = Converted.inMemory();
         private final List<Txn> txns = new ArrayList<>();
         private final Map<Read, Integer> reads = new HashMap<>();
         private final List<Read> readOrder = new ArrayList<>();

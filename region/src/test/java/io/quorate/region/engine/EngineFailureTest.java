@@ -8,11 +8,13 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.StorageEngines;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.api.StorageEngine.Health;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -43,6 +45,17 @@ class EngineFailureTest {
         try (RocksEngine engine = open()) {
             assertCorrupt(() -> engine.get(Family.WRITE, KEY));
             assertCorrupt(engine::health);
+        }
+    }
+
+    @Test
+    void aBatchedReadDoesNotTakeCorruptionForAbsence() throws IOException {
+        writeAndFlip(100);
+        try (RocksEngine engine = open();
+                EngineSnapshot snapshot = engine.snapshot()) {
+            assertCorrupt(() ->
+                    snapshot.getAll(
+                            Family.WRITE, List.of(ByteSlice.utf8("a"), KEY, ByteSlice.utf8("z"))));
         }
     }
 

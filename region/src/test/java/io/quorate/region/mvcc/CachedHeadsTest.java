@@ -16,9 +16,12 @@ import io.quorate.region.cache.CachedRows;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.cache.RowCache;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.ShortValue;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.Converted;
 import io.quorate.region.skip.SkippingSnapshot;
-import io.quorate.region.testing.MemoryEngine;
-import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
@@ -48,7 +51,7 @@ class CachedHeadsTest {
     private record Reader(ReadView view, CachedRows.Reader look, EngineSnapshot snapshot) {}
 
     private static final class World {
-        private final StorageEngine engine = new MemoryEngine(new MemoryStorage());
+        private final StorageEngine engine = Converted.inMemory();
         private final ReplicaCache known;
         private final RecordTimes times = new RecordTimes(new RecordTimes.Table());
         private final Random random;

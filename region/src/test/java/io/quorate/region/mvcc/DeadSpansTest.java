@@ -6,6 +6,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -16,7 +17,12 @@ import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.cache.RowCache;
 import io.quorate.region.engine.RocksEngine;
-import io.quorate.region.mvcc.WriteRecord.Kind;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.format.WriteRecord.Kind;
+import io.quorate.region.layout.Converted;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.skip.DeadSpans;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
@@ -58,7 +64,8 @@ class DeadSpansTest {
     }
 
     private static void explore(StorageEngine engine, long seed, int keys) {
-        Explorer explorer = new Explorer(new Replica(engine), new Random(seed), keys);
+        Explorer explorer =
+                new Explorer(new Replica(engine, seed % 2 == 0), new Random(seed), keys);
         for (int step = 0; step < STEPS; step++) {
             try {
                 explorer.step();
@@ -158,6 +165,8 @@ class DeadSpansTest {
             try (EngineSnapshot snapshot = replica.watched();
                     MvccReader reader = new MvccReader(snapshot, KeyRange.ALL)) {
                 assertThat(reader.newestValue(key(0))).isNull();
+                assertThat(replica.detours).hasSize(2);
+                assertThat(reader.recordOf(key(0), new Timestamp(2))).isNull();
             }
             assertThat(replica.detours.getLast())
                     .isEqualTo(KeyRange.prefix(VersionKey.prefix(key(0))));
@@ -186,6 +195,7 @@ class DeadSpansTest {
     /// An engine with what a replica knows of it.
     private static final class Replica {
         final StorageEngine engine;
+        final VersionEngine writer;
         final ReplicaCache known =
                 new ReplicaCache(new ColumnCache(new Ticks(), 1 << 20, 2), new RowCache(0));
         final LongAdder deadKeys = new LongAdder();
@@ -196,7 +206,12 @@ class DeadSpansTest {
         long time = 10;
 
         Replica(StorageEngine engine) {
+            this(engine, true);
+        }
+
+        Replica(StorageEngine engine, boolean isConverted) {
             this.engine = engine;
+            writer = isConverted ? Converted.over(engine) : new VersionEngine(engine);
         }
 
         Timestamp now() {
@@ -240,7 +255,7 @@ class DeadSpansTest {
 
         void write(EngineBatch batch) {
             announce(batch);
-            engine.write(batch);
+            writer.write(batch);
             end();
         }
 
@@ -273,7 +288,7 @@ class DeadSpansTest {
                                     safePoint,
                                     pageRecords,
                                     unjudged);
-                    engine.write(page.garbage());
+                    writer.write(page.garbage());
                     records += page.records();
                     from = page.resumeAt();
                     unjudged = page.unjudged();
@@ -387,7 +402,7 @@ class DeadSpansTest {
                     isWritten = false;
                     replica.announce(announced);
                 } else if (!isWritten) {
-                    replica.engine.write(announced);
+                    replica.writer.write(announced);
                     isWritten = true;
                 } else {
                     replica.end();

@@ -15,9 +15,11 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.cache.RowCache;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.Converted;
 import io.quorate.region.skip.SkippingSnapshot;
-import io.quorate.region.testing.MemoryEngine;
-import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,8 +47,8 @@ class OverlaidScanTest {
 
     /// One region twice: with the locks of committed transactions, and with what became of them.
     private static final class World {
-        private final StorageEngine before = new MemoryEngine(new MemoryStorage());
-        private final StorageEngine after = new MemoryEngine(new MemoryStorage());
+        private final StorageEngine before = Converted.inMemory();
+        private final StorageEngine after = Converted.inMemory();
         private final Random random;
 
         World(long seed) {

@@ -12,8 +12,9 @@ import io.quorate.region.cache.CachedRows;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.cache.RowCache;
-import io.quorate.region.testing.MemoryEngine;
-import io.quorate.region.testing.MemoryStorage;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.layout.Converted;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ class PointReadsTest {
     /// Threads that read while one writes find what was written when they began.
     @Test
     void nobodyFindsWhatWasChanged() throws InterruptedException {
-        StorageEngine engine = new MemoryEngine(new MemoryStorage());
+        StorageEngine engine = Converted.inMemory();
         ReplicaCache known = known(new RowCache(CACHE_BYTES));
         List<ByteSlice> keys = List.of(key(1), key(2));
         AtomicLong written = new AtomicLong();

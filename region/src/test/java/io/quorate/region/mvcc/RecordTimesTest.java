@@ -12,6 +12,7 @@ import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.cache.RowCache;
 import io.quorate.region.command.PrewriteCommand;
+import io.quorate.region.format.VersionKey;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
@@ -34,7 +35,7 @@ class RecordTimesTest {
         assertThat(engineCallsOfACommit()).containsExactly("get");
 
         times.add(VersionKey.encode(KEY, START));
-        assertThat(engineCallsOfACommit()).containsExactly("get", "impatientCursor");
+        assertThat(engineCallsOfACommit()).containsExactly("get", "get", "impatientCursor");
     }
 
     private List<String> engineCallsOfACommit() {
@@ -61,6 +62,7 @@ class RecordTimesTest {
                                 KeyRange.ALL,
                                 Retention.ALL,
                                 new HeldLocks(() -> 0))) {
+            calls.clear();
             reader.expect(command.keys(), cache.rows().reader(), times);
             assertThat(command.evaluate(reader).reply().error()).isNull();
         }

@@ -8,6 +8,8 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.HexFormat;
 import java.util.List;

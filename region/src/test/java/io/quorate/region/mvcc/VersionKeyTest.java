@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.region.format.VersionKey;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Comparator;

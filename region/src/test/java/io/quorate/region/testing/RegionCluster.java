@@ -20,6 +20,7 @@ import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -261,7 +262,7 @@ public final class RegionCluster implements AutoCloseable {
 
     private static String content(Node node) {
         StringBuilder content = new StringBuilder(regions(node));
-        try (EngineSnapshot snapshot = node.engine.snapshot()) {
+        try (EngineSnapshot snapshot = VersionSnapshot.of(node.engine.snapshot())) {
             for (Family family : List.of(Family.DEFAULT, Family.LOCK, Family.WRITE)) {
                 try (EngineSnapshot.Cursor cursor =
                         snapshot.cursor(family, ByteSlice.EMPTY, null)) {

@@ -14,12 +14,13 @@ import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.FamilyRanges;
+import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.ShortValue;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.region.internal.recovery.KeyChange.Fate;
-import io.quorate.region.mvcc.FamilyRanges;
-import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.Retention;
-import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.WriteRecord;
 import io.quorate.region.replica.RegionReplay;
 import io.quorate.region.replica.RegionReplay.Replayed;
 import io.quorate.region.replica.state.RegionRecords;
@@ -357,14 +358,15 @@ public final class RegionRecovery {
 
     private void putLastVersion(EngineBatch batch, ByteSlice key, @Nullable ByteSlice value) {
         Timestamp start = new Timestamp(newest.value() - 2);
-        if (value != null) {
+        ByteSlice inline = value != null && ShortValue.fits(value) ? value : null;
+        if (value != null && inline == null) {
             batch.put(Family.DEFAULT, VersionKey.encode(key, start), value);
         }
         WriteRecord.Kind kind = value == null ? WriteRecord.Kind.DELETE : WriteRecord.Kind.PUT;
         batch.put(
                 Family.WRITE,
                 VersionKey.encode(key, newest),
-                new WriteRecord(kind, start, false, null).encode());
+                new WriteRecord(kind, start, false, inline).encode());
     }
 
     private static Mode modeFor(List<Piece> pieces, Timestamp complete, boolean keepsLatest) {

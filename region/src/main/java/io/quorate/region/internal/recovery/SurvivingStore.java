@@ -7,6 +7,7 @@ import io.quorate.raftstore.internal.recovery.StoredLog;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.closed.ClosedRanges;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.replica.RegionReplay;
 import io.quorate.region.replica.RegionReplay.Replayed;
 import java.io.Closeable;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The regions of a node that is not running, with its log applied to a copy of its engine.
 public final class SurvivingStore implements Closeable {
     private final NodeId node;
-    private final StorageEngine engine;
+    private final VersionEngine engine;
     private final RegionReplay replay;
     private final ClosedRanges closed;
     private final TreeMap<ByteSlice, Replayed> byStart = new TreeMap<>();
@@ -29,10 +30,10 @@ public final class SurvivingStore implements Closeable {
 
     /// @param engine a copy, which this changes
     public SurvivingStore(Env env, StoredLog log, StorageEngine engine) throws IOException {
-        this.engine = engine;
+        this.engine = new VersionEngine(engine);
         node = env.node();
         closed = ClosedRanges.read(env.disk());
-        replay = new RegionReplay(env, log, engine);
+        replay = new RegionReplay(env, log, this.engine);
         replay.applyCommitted();
         index();
     }

@@ -79,6 +79,7 @@ public final class MergedReplicas {
     /// Ends a replica whose data stays. The caller holds the exclusive lock, writes the batch and releases the range.
     public void end(RegionDescriptor region, EngineBatch batch) {
         stop.accept(region.id());
+        ChangeIndex.delete(engine, region.id());
         RegionRecords.delete(batch, region.id());
         RegionRecords.putTombstone(batch, region);
     }

@@ -18,6 +18,7 @@ import io.quorate.region.mvcc.Retention;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What the family STATE holds of the regions: a descriptor and an applied mark for each; from when on they
@@ -32,6 +33,7 @@ public final class RegionRecords {
     private static final int RETENTION_PREFIX = 'r';
     private static final int SWEPT_PREFIX = 's';
     private static final int MERGE_PREFIX = 'g';
+    private static final int CHANGE_FLOOR_PREFIX = 'i';
     private static final int TOMBSTONE_PREFIX = 't';
     private static final ByteSlice STORE_BIRTH = ByteSlice.of('b');
 
@@ -206,22 +208,44 @@ public final class RegionRecords {
 
     /// This replica holds nothing any more that only reads before `swept` would see.
     public static void putSwept(EngineBatch batch, RegionId region, Timestamp swept) {
-        ByteWriter out = new ByteWriter(9);
-        out.putByte(VERSION);
-        out.putLong(swept.value());
-        batch.put(Family.STATE, key(SWEPT_PREFIX, region), out.toSlice());
+        putTimestamp(batch, key(SWEPT_PREFIX, region), swept);
     }
 
     public static Timestamp swept(StorageEngine engine, RegionId region) {
-        ByteSlice bytes = engine.get(Family.STATE, key(SWEPT_PREFIX, region));
+        return Objects.requireNonNullElse(
+                timestamp(engine, key(SWEPT_PREFIX, region)), Timestamp.ZERO);
+    }
+
+    /// See [ChangeIndex].
+    static void putChangeFloor(EngineBatch batch, RegionId region, Timestamp floor) {
+        putTimestamp(batch, key(CHANGE_FLOOR_PREFIX, region), floor);
+    }
+
+    static void deleteChangeFloor(EngineBatch batch, RegionId region) {
+        batch.delete(Family.STATE, key(CHANGE_FLOOR_PREFIX, region));
+    }
+
+    static @Nullable Timestamp changeFloor(StorageEngine engine, RegionId region) {
+        return timestamp(engine, key(CHANGE_FLOOR_PREFIX, region));
+    }
+
+    private static void putTimestamp(EngineBatch batch, ByteSlice key, Timestamp timestamp) {
+        ByteWriter out = new ByteWriter(9);
+        out.putByte(VERSION);
+        out.putLong(timestamp.value());
+        batch.put(Family.STATE, key, out.toSlice());
+    }
+
+    private static @Nullable Timestamp timestamp(StorageEngine engine, ByteSlice key) {
+        ByteSlice bytes = engine.get(Family.STATE, key);
         if (bytes == null) {
-            return Timestamp.ZERO;
+            return null;
         }
         ByteReader in = new ByteReader(bytes);
         expectVersion(in);
-        Timestamp swept = new Timestamp(in.getLong());
+        Timestamp timestamp = new Timestamp(in.getLong());
         in.expectEnd();
-        return swept;
+        return timestamp;
     }
 
     /// The records of a region that is gone from the store.

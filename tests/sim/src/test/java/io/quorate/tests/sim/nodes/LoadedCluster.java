@@ -7,12 +7,14 @@ import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.region.SplitConfig;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.region.layout.NewestSection;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Administrator;
@@ -229,7 +231,14 @@ final class LoadedCluster implements AutoCloseable {
                         long rows =
                                 batch.writes().stream()
                                         .filter(write ->
-                                                write.family() == StorageEngine.Family.WRITE)
+                                                write.family() == StorageEngine.Family.WRITE
+                                                        && (!ClusterFeature.NEWEST_SECTION.isActive(
+                                                                        env)
+                                                                || write.key()
+                                                                        .startsWith(
+                                                                                NewestSection.key(
+                                                                                        ByteSlice
+                                                                                                .EMPTY))))
                                         .count();
                         env.tasks().sleepNanos(rows * rowNanos);
                     }

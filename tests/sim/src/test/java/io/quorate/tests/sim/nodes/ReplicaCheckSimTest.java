@@ -15,7 +15,8 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.mvcc.FamilyRanges;
+import io.quorate.region.format.FamilyRanges;
+import io.quorate.region.layout.VersionEngine;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.tests.sim.Cluster;
@@ -199,7 +200,7 @@ final class ReplicaCheckSimTest {
     }
 
     private StorageEngine storageOf(NodeId node) {
-        return Objects.requireNonNull(storage.get(node));
+        return new VersionEngine(Objects.requireNonNull(storage.get(node)));
     }
 
     /// The second and third columns of the last statement's rows, or the first error's SQLSTATE.

@@ -1,4 +1,4 @@
-package io.quorate.region.mvcc;
+package io.quorate.region.format;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
@@ -136,7 +136,7 @@ public record LockRecord(
         return info(key, List.of());
     }
 
-    LockInfo info(ByteSlice key, List<Timestamp> sharers) {
+    public LockInfo info(ByteSlice key, List<Timestamp> sharers) {
         return new LockInfo(
                 key, kind, start, primary, ttlMillis, forUpdate, minCommit, mode, protocol,
                 sharers);

@@ -1,4 +1,4 @@
-package io.quorate.region.mvcc;
+package io.quorate.region.format;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineSnapshot;

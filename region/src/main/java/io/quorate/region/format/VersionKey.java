@@ -1,4 +1,4 @@
-package io.quorate.region.mvcc;
+package io.quorate.region.format;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
@@ -41,7 +41,7 @@ public final class VersionKey {
     }
 
     /// The user key that has this [#prefix].
-    static ByteSlice userKeyOf(ByteSlice prefix) {
+    public static ByteSlice userKeyOf(ByteSlice prefix) {
         int length = prefix.length();
         if (length == 0 || length % (GROUP_BYTES + 1) != 0) {
             throw new CorruptBytes("not the prefix of a version key: " + prefix);
@@ -62,23 +62,35 @@ public final class VersionKey {
         return ByteSlice.wrap(key);
     }
 
+    /// The user key of a bound or seek target: a [#prefix] and any bytes after it, or no bytes at all.
+    public static ByteSlice userKeyOfBound(ByteSlice bound) {
+        if (bound.isEmpty()) {
+            return bound;
+        }
+        int marker = GROUP_BYTES;
+        while (bound.get(marker) == (byte) 0xff) {
+            marker += GROUP_BYTES + 1;
+        }
+        return userKeyOf(bound.slice(0, marker + 1));
+    }
+
     public static Timestamp timestamp(ByteSlice versionKey) {
         return new Timestamp(~versionKey.getLong(versionKey.length() - TIMESTAMP_BYTES));
     }
 
     /// Whether this is a version of the user key with that prefix.
-    static boolean isOf(ByteSlice versionKey, ByteSlice prefix) {
+    public static boolean isOf(ByteSlice versionKey, ByteSlice prefix) {
         return versionKey.length() == prefix.length() + TIMESTAMP_BYTES
                 && versionKey.startsWith(prefix);
     }
 
     /// The bytes before the timestamp.
-    static ByteSlice prefixOf(ByteSlice versionKey) {
+    public static ByteSlice prefixOf(ByteSlice versionKey) {
         return versionKey.slice(0, versionKey.length() - TIMESTAMP_BYTES);
     }
 
     /// The prefix with a timestamp behind it.
-    static ByteSlice withTimestamp(ByteSlice prefix, Timestamp timestamp) {
+    public static ByteSlice withTimestamp(ByteSlice prefix, Timestamp timestamp) {
         byte[] encoded = new byte[prefix.length() + TIMESTAMP_BYTES];
         prefix.copyTo(encoded, 0);
         putFlipped(encoded, prefix.length(), timestamp.value());

@@ -1,4 +1,4 @@
-package io.quorate.region.mvcc;
+package io.quorate.region.format;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
@@ -46,6 +46,9 @@ public record WriteRecord(
     private static final int LOCK = 3;
     private static final int ROLLBACK = 4;
 
+    /// The position of the short value, after version, kind, start and protection.
+    private static final int VALUE_OFFSET = 11;
+
     /// What was done.
     public enum Kind {
         PUT,
@@ -80,6 +83,10 @@ public record WriteRecord(
 
     public boolean changesValue() {
         return kind == Kind.PUT || kind == Kind.DELETE;
+    }
+
+    public WriteRecord withValue(@Nullable ByteSlice value) {
+        return new WriteRecord(kind, start, protectedRollback, value, mode, sharers, lastChange);
     }
 
     public WriteRecord withLastChange(Timestamp at) {
@@ -142,8 +149,39 @@ public record WriteRecord(
         return bytes.get(1) == PUT;
     }
 
+    /// Whether an encoded record is a PUT or a DELETE.
+    public static boolean isChange(ByteSlice bytes) {
+        return isPut(bytes) || isDeletion(bytes);
+    }
+
+    /// Whether an encoded record is a PUT whose value is in DEFAULT.
+    public static boolean refersToValue(ByteSlice bytes) {
+        return isPut(bytes) && bytes.get(VALUE_OFFSET) == 0;
+    }
+
+    /// Whether an encoded record has sharers.
+    public static boolean isShared(ByteSlice bytes) {
+        return bytes.get(0) != VERSION_PLAIN && !decode(bytes).sharers.isEmpty();
+    }
+
+    /// The value inside the record that begins at an offset and ends with the bytes; null if it has none.
+    public static @Nullable ByteSlice inlineValue(ByteSlice bytes, int offset) {
+        if (bytes.get(offset) != VERSION_PLAIN) {
+            return decode(bytes.slice(offset)).shortValue;
+        }
+        int at = offset + VALUE_OFFSET;
+        if (bytes.get(at) == 0) {
+            return null;
+        }
+        // The value is the last field, so its length is only skipped.
+        do {
+            at++;
+        } while (bytes.get(at) < 0);
+        return bytes.slice(at + 1);
+    }
+
     /// Whether an encoded record is a DELETE.
-    static boolean isDeletion(ByteSlice bytes) {
+    public static boolean isDeletion(ByteSlice bytes) {
         return bytes.get(1) == DELETE;
     }
 

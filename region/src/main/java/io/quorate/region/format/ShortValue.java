@@ -1,4 +1,4 @@
-package io.quorate.region.mvcc;
+package io.quorate.region.format;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A value inside a lock or write record, which spares reading it from DEFAULT.
 public final class ShortValue {
-    /// Longer values stand in DEFAULT.
+    /// The limit in locks and in the writes of a log entry. A commit repeats such a value.
     public static final int BYTES_MAX = 255;
+
+    /// The limit in stored write records: 8 KiB of columns, and room for the row's header.
+    public static final int STORED_BYTES_MAX = 9 << 10;
 
     private ShortValue() {}
 

@@ -1,15 +1,16 @@
-package io.quorate.region.skip;
+package io.quorate.region.layout;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
+import io.quorate.region.api.StorageEngine.Family;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the versions of one key at a time. Beyond them it stands on another key, or nowhere.
+/// Reads the history of one key at a time. Beyond them it stands on another key, or nowhere.
 ///
-/// One cursor of the engine serves all keys. Behind the end of a table may lie the collected head of a queue, and every
-/// insert would step over those tombstones: so that cursor gives up after a few, and one bounded to the key takes over.
-public final class KeyCursor implements Cursor {
+/// One cursor of the engine serves all keys. Collected history leaves long runs of tombstones, and a seek for a key
+/// without history would step over them: so that cursor gives up after a few, and one bounded to the key takes over.
+final class KeyCursor implements Cursor {
     /// About what a new cursor costs.
     private static final int TOMBSTONES_MAX = 32;
 
@@ -19,13 +20,13 @@ public final class KeyCursor implements Cursor {
     private ByteSlice prefix = ByteSlice.EMPTY;
 
     /// @param lower the version prefix of a user key, as `upper`
-    public KeyCursor(EngineSnapshot snapshot, ByteSlice lower, @Nullable ByteSlice upper) {
+    KeyCursor(EngineSnapshot snapshot, ByteSlice lower, @Nullable ByteSlice upper) {
         this.snapshot = snapshot;
-        wide = snapshot.impatientCursor(Layout.VERSIONS.family, lower, upper, TOMBSTONES_MAX);
+        wide = snapshot.impatientCursor(Family.WRITE, lower, upper, TOMBSTONES_MAX);
     }
 
     /// Turns to the key with that version prefix. The cursor has to be sought next.
-    public KeyCursor of(ByteSlice keyPrefix) {
+    KeyCursor of(ByteSlice keyPrefix) {
         if (narrow != null && !keyPrefix.equals(prefix)) {
             narrow.close();
             narrow = null;
@@ -40,7 +41,7 @@ public final class KeyCursor implements Cursor {
 
     private Cursor narrow() {
         if (narrow == null) {
-            narrow = snapshot.cursor(Layout.VERSIONS.family, prefix, Layout.VERSIONS.endOf(prefix));
+            narrow = snapshot.cursor(Family.WRITE, prefix, prefix.prefixEnd());
         }
         return narrow;
     }

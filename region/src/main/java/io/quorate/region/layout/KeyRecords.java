@@ -1,0 +1,154 @@
+package io.quorate.region.layout;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.EngineSnapshot.Cursor;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.FamilyRanges;
+import io.quorate.region.format.Version;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Looks up the write records of single keys, as [entries][NewestSection]. It opens a cursor on the history only for a
+/// lookup that the newest section cannot answer. For one thread; close it before the snapshot.
+public final class KeyRecords implements AutoCloseable {
+    private final VersionSnapshot snapshot;
+    private final KeyRange range;
+    private @Nullable KeyCursor history;
+
+    /// The last key that was looked up in the newest section, and its entry.
+    private @Nullable ByteSlice lastKey;
+
+    private @Nullable ByteSlice lastEntry;
+
+    /// @param range contains all keys that will be looked up
+    public KeyRecords(VersionSnapshot snapshot, KeyRange range) {
+        this.snapshot = snapshot;
+        this.range = range;
+    }
+
+    /// The newest PUT or DELETE of each key; null where there is none.
+    public List<@Nullable ByteSlice> newestChanges(List<ByteSlice> keys) {
+        List<@Nullable ByteSlice> entries = new ArrayList<>(snapshot.sectionEntries(keys));
+        for (int i = 0; i < keys.size(); i++) {
+            if (!snapshot.isConverted(keys.get(i))) {
+                entries.set(i, newer(changeInHistory(keys.get(i), Timestamp.MAX), entries.get(i)));
+            }
+        }
+        return entries;
+    }
+
+    /// The newest PUT or DELETE up to a timestamp.
+    public @Nullable ByteSlice changeAt(ByteSlice key, Timestamp at) {
+        ByteSlice entry = inSection(key, at);
+        if (snapshot.isConverted(key) && (entry != null || lastEntry == null)) {
+            return entry;
+        }
+        return newer(changeInHistory(key, at), entry);
+    }
+
+    /// As [#changeAt], for a key whose newest change in the snapshot is after the timestamp.
+    public @Nullable ByteSlice olderChangeAt(ByteSlice key, Timestamp at) {
+        return snapshot.isConverted(key) ? changeInHistory(key, at) : changeAt(key, at);
+    }
+
+    /// The records of all kinds from the newest down to `oldest`, until one matches. Returns that one.
+    ///
+    /// @param newestChange the key's in this snapshot
+    public @Nullable Version find(
+            ByteSlice key,
+            @Nullable ByteSlice newestChange,
+            Timestamp oldest,
+            Predicate<Version> matches) {
+        ByteSlice entry = snapshot.isConverted(key) ? newestChange : inSection(key, Timestamp.MAX);
+        Version apart = entry == null ? null : NewestSection.version(entry);
+        ByteSlice prefix = VersionKey.prefix(key);
+        Cursor cursor = history(prefix);
+        for (cursor.seek(prefix); isOn(cursor, prefix); cursor.next()) {
+            Timestamp at = VersionKey.timestamp(cursor.key());
+            if (at.isBefore(oldest)) {
+                break;
+            }
+            if (apart != null && !apart.at().isBefore(at)) {
+                if (apart.at().isAfter(at) && matches.test(apart)) {
+                    return apart;
+                }
+                apart = null;
+            }
+            Version version = new Version(at, WriteRecord.decode(cursor.value()));
+            if (matches.test(version)) {
+                return version;
+            }
+        }
+        return apart != null && !apart.at().isBefore(oldest) && matches.test(apart) ? apart : null;
+    }
+
+    @Override
+    public void close() {
+        if (history != null) {
+            history.close();
+        }
+    }
+
+    /// The entry of a key's first change from the cursor on. The cursor is left on it, or after the key.
+    public static @Nullable ByteSlice firstChange(Cursor cursor, ByteSlice prefix) {
+        while (isOn(cursor, prefix)) {
+            ByteSlice record = cursor.value();
+            if (WriteRecord.isChange(record)) {
+                return NewestSection.entry(VersionKey.timestamp(cursor.key()), record);
+            }
+            Timestamp lastChange = WriteRecord.decode(record).lastChange();
+            if (lastChange == null) {
+                cursor.next();
+            } else {
+                cursor.seek(VersionKey.withTimestamp(prefix, lastChange));
+            }
+        }
+        return null;
+    }
+
+    /// Whether the cursor is on a record of the key with this version prefix.
+    public static boolean isOn(Cursor cursor, ByteSlice prefix) {
+        return cursor.valid() && VersionKey.isOf(cursor.key(), prefix);
+    }
+
+    @Nullable ByteSlice changeInHistory(ByteSlice key, Timestamp at) {
+        ByteSlice prefix = VersionKey.prefix(key);
+        Cursor cursor = history(prefix);
+        cursor.seek(VersionKey.withTimestamp(prefix, at));
+        return firstChange(cursor, prefix);
+    }
+
+    private @Nullable ByteSlice inSection(ByteSlice key, Timestamp atMost) {
+        if (!key.equals(lastKey)) {
+            lastEntry = snapshot.sectionEntry(key);
+            lastKey = key;
+        }
+        return lastEntry == null || NewestSection.commit(lastEntry).isAfter(atMost)
+                ? null
+                : lastEntry;
+    }
+
+    private static @Nullable ByteSlice newer(
+            @Nullable ByteSlice ofHistory, @Nullable ByteSlice ofSection) {
+        return ofHistory == null
+                        || (ofSection != null
+                                && NewestSection.commit(ofSection)
+                                        .isAfter(NewestSection.commit(ofHistory)))
+                ? ofSection
+                : ofHistory;
+    }
+
+    private Cursor history(ByteSlice prefix) {
+        if (history == null) {
+            KeyRange bounds = FamilyRanges.of(Family.WRITE, range);
+            history = new KeyCursor(snapshot.stored(), bounds.start(), bounds.end());
+        }
+        return history.of(prefix);
+    }
+}

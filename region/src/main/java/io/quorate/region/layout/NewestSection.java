@@ -1,0 +1,78 @@
+package io.quorate.region.layout;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.format.Version;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.tso.api.Timestamp;
+import org.jspecify.annotations.Nullable;
+
+/// The keys and values of the newest section. A key is nine zero bytes and the user key, which sorts before every version
+/// key. A value, called an *entry*, is a commit timestamp and a write record.
+public final class NewestSection {
+    private static final ByteSlice START = ByteSlice.of(0, 0, 0, 0, 0, 0, 0, 0, 0);
+
+    /// The end of this section, and the start of the history.
+    static final ByteSlice END = VersionKey.prefix(ByteSlice.EMPTY);
+
+    private NewestSection() {}
+
+    public static ByteSlice key(ByteSlice userKey) {
+        return START.concat(userKey);
+    }
+
+    static ByteSlice userKey(ByteSlice key) {
+        return key.slice(START.length());
+    }
+
+    static ByteSlice lower(KeyRange userKeys) {
+        return key(userKeys.start());
+    }
+
+    static ByteSlice upper(KeyRange userKeys) {
+        ByteSlice end = userKeys.end();
+        return end == null ? END : key(end);
+    }
+
+    public static ByteSlice entry(Timestamp commit, ByteSlice record) {
+        ByteWriter out = new ByteWriter(Long.BYTES + record.length());
+        out.putLong(commit.value());
+        out.putRaw(record);
+        return out.intoSlice();
+    }
+
+    public static Timestamp commit(ByteSlice entry) {
+        return new Timestamp(entry.getLong(0));
+    }
+
+    public static ByteSlice record(ByteSlice entry) {
+        return entry.slice(Long.BYTES);
+    }
+
+    public static Version version(ByteSlice entry) {
+        return new Version(commit(entry), WriteRecord.decode(record(entry)));
+    }
+
+    /// The value inside an entry; null for a DELETE, and for a value in DEFAULT.
+    public static @Nullable ByteSlice inlineValue(ByteSlice entry) {
+        return WriteRecord.inlineValue(entry, Long.BYTES);
+    }
+
+    /// The user keys that may have a version key between two bounds.
+    static KeyRange userKeysBetween(ByteSlice lower, @Nullable ByteSlice upper) {
+        ByteSlice first = VersionKey.userKeyOfBound(lower);
+        if (upper == null) {
+            return new KeyRange(first, null);
+        }
+        ByteSlice last = VersionKey.userKeyOfBound(upper);
+        return new KeyRange(
+                first, upper.compareTo(VersionKey.prefix(last)) <= 0 ? last : last.successor());
+    }
+
+    /// A lower bound of version keys that excludes this section.
+    static ByteSlice excludedFrom(ByteSlice lower) {
+        return lower.isEmpty() ? END : lower;
+    }
+}

@@ -1,0 +1,332 @@
+package io.quorate.region.layout;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Promise;
+import io.quorate.region.api.BulkLoad;
+import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.SstFormat;
+import io.quorate.region.api.StorageEngine;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.VersionKey;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+
+/// The engine as regions use it: WRITE is one map by version keys, which this class keeps in two sections of the engine below.
+/// Until the first [#convert] it writes only what earlier releases read.
+///
+/// A key's newest change may be deleted only with or after its older ones.
+public final class VersionEngine implements StorageEngine {
+    private static final long REPLACED_BYTES_MIN = 128 << 10;
+    private static final int REPLACED_SHARE = 4;
+
+    private final StorageEngine stored;
+
+    /// A write reads the entries that it replaces. Appliers write disjoint keys, and share this lock. Sweeps and the conversion
+    /// touch the same keys from other threads, and hold it exclusively.
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
+    private final AtomicInteger openLoads = new AtomicInteger();
+
+    /// Changed under the exclusive lock: raised after the data is converted, lowered before unconverted data is added.
+    private volatile Frontier frontier;
+
+    /// Counts the changes of `frontier`, and the writes whose keys are not reported to `written`.
+    private final AtomicLong epoch = new AtomicLong();
+
+    /// The user keys written since a step of the conversion began; null between steps.
+    private volatile @Nullable Queue<ByteSlice> written;
+
+    public VersionEngine(StorageEngine stored) {
+        this.stored = stored;
+        frontier = Frontier.decode(stored.get(Family.STATE, Frontier.RECORD));
+    }
+
+    /// Whether the conversion has begun, which implies that all nodes know the layout.
+    public boolean usesSections() {
+        return frontier.isStarted();
+    }
+
+    /// The first user key that is not converted; null if all are.
+    public @Nullable ByteSlice unconvertedFrom() {
+        return frontier.key();
+    }
+
+    /// Converts the keys of about so many records, together with the frontier in one batch. For one thread.
+    ///
+    /// @return the bytes that it has rewritten; negative if a bulk load is in the way
+    public long convert(int recordsMax) {
+        Queue<ByteSlice> meanwhile = new ConcurrentLinkedQueue<>();
+        exclusively(() -> written = meanwhile);
+        try {
+            long epochBefore = epoch.get();
+            ByteSlice from = frontier.key();
+            if (from == null) {
+                return 0;
+            }
+            // The search may cross many tombstones, so writers do not wait for it.
+            ConversionStep step;
+            try (VersionSnapshot before = snapshot()) {
+                step = new ConversionStep(before, from, recordsMax);
+            }
+            lock.writeLock().lock();
+            try (VersionSnapshot now = snapshot()) {
+                if (openLoads.get() > 0 || epoch.get() != epochBefore) {
+                    return -1;
+                }
+                SectionWriter writer = new SectionWriter(stored, frontier);
+                long bytes = step.promote(now, meanwhile, writer);
+                moveFrontier(step.end(), writer);
+                return bytes;
+            } finally {
+                lock.writeLock().unlock();
+            }
+        } finally {
+            written = null;
+        }
+    }
+
+    /// Ingests a file of records by version keys. A leader builds those until its own store [#usesSections].
+    ///
+    /// @param keys contains the file's user keys, which have to be converted again
+    public void ingestUnconverted(ByteSlice file, KeyRange keys) {
+        exclusively(() -> {
+            epoch.incrementAndGet();
+            if (frontier.covers(keys.start())) {
+                moveFrontier(keys.start(), new SectionWriter(stored, frontier));
+            }
+            if (usesSections()) {
+                // The file is durable at once.
+                stored.flush();
+            }
+            ingest(Family.WRITE, file);
+        });
+    }
+
+    /// Ingests a file for the newest section, or for another family than WRITE.
+    public void ingest(Family family, ByteSlice file) {
+        shared(() ->
+                Check.present(stored.sstFormat(), "all engines ingest, or none")
+                        .ingest(family, file));
+    }
+
+    /// Reports that versions of so many bytes were collected in a range. The newest section is compacted if they were a large
+    /// part of it, since its older files still hold them.
+    public void markReplaced(KeyRange keys, long bytes) {
+        ByteSlice lower = NewestSection.lower(keys);
+        ByteSlice upper = NewestSection.upper(keys);
+        if (bytes >= REPLACED_BYTES_MIN
+                && bytes * REPLACED_SHARE >= stored.estimateBytes(Family.WRITE, lower, upper)) {
+            stored.markGarbage(Family.WRITE, lower, upper);
+        }
+    }
+
+    @Override
+    public void write(EngineBatch batch) {
+        boolean hasRecords = false;
+        boolean deletesRecords = false;
+        for (EngineBatch.Write write : batch.writes()) {
+            if (write.family() == Family.WRITE) {
+                hasRecords = true;
+                deletesRecords |= write.value() == null;
+            }
+        }
+        if (deletesRecords) {
+            exclusively(() -> translate(batch));
+        } else if (hasRecords) {
+            shared(() -> translate(batch));
+        } else {
+            stored.write(batch);
+        }
+    }
+
+    private void translate(EngineBatch batch) {
+        SectionWriter writer = new SectionWriter(stored, frontier);
+        Queue<ByteSlice> watcher = written;
+        for (EngineBatch.Write write : batch.writes()) {
+            writer.add(write);
+            if (watcher != null && write.family() == Family.WRITE) {
+                watcher.add(VersionKey.userKey(write.key()));
+            }
+        }
+        writer.finish();
+    }
+
+    @Override
+    public VersionSnapshot snapshot() {
+        long epochBefore = epoch.get();
+        Frontier known = frontier;
+        EngineSnapshot snapshot = stored.snapshot();
+        return epoch.get() == epochBefore
+                ? new VersionSnapshot(snapshot, known)
+                : VersionSnapshot.of(snapshot);
+    }
+
+    @Override
+    public @Nullable ByteSlice get(Family family, ByteSlice key) {
+        if (family != Family.WRITE) {
+            return stored.get(family, key);
+        }
+        try (VersionSnapshot now = snapshot()) {
+            return now.get(family, key);
+        }
+    }
+
+    @Override
+    public @Nullable ByteSlice persisted(Family family, ByteSlice key) {
+        Check.that(
+                family != Family.WRITE,
+                "the durability of a record follows from the applied index");
+        return stored.persisted(family, key);
+    }
+
+    @Override
+    public BulkLoad bulkLoad() {
+        lock.readLock().lock();
+        try {
+            BulkLoad load =
+                    new SectionLoad(
+                            stored,
+                            usesSections(),
+                            () -> {
+                                epoch.incrementAndGet();
+                                openLoads.decrementAndGet();
+                            });
+            openLoads.incrementAndGet();
+            return load;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    @Override
+    public void deleteRange(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        shared(() ->
+                sections(family, lower, upper)
+                        .forEach(part -> stored.deleteRange(family, part.start(), part.end())));
+    }
+
+    @Override
+    public void discardRange(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        shared(() ->
+                sections(family, lower, upper)
+                        .forEach(part -> stored.discardRange(family, part.start(), part.end())));
+    }
+
+    @Override
+    public void compact(
+            Family family, ByteSlice lower, @Nullable ByteSlice upper, Promise<Boolean> cancelled) {
+        sections(family, lower, upper)
+                .forEach(part -> stored.compact(family, part.start(), part.end(), cancelled));
+    }
+
+    @Override
+    public long estimateBytes(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        return sections(family, lower, upper).stream()
+                .mapToLong(part -> stored.estimateBytes(family, part.start(), part.end()))
+                .sum();
+    }
+
+    /// Of WRITE it marks the history; see [#markReplaced].
+    @Override
+    public void markGarbage(Family family, ByteSlice lower, ByteSlice upper) {
+        stored.markGarbage(family, lower, upper);
+    }
+
+    /// For building files. They are added by [#ingest] and [#ingestUnconverted].
+    @Override
+    public @Nullable SstFormat sstFormat() {
+        return stored.sstFormat();
+    }
+
+    @Override
+    public boolean hasGarbage() {
+        return stored.hasGarbage();
+    }
+
+    @Override
+    public void reclaimSpace() {
+        stored.reclaimSpace();
+    }
+
+    @Override
+    public long unflushedBytes() {
+        return stored.unflushedBytes();
+    }
+
+    @Override
+    public void stopWaiting() {
+        stored.stopWaiting();
+    }
+
+    @Override
+    public void flush() {
+        stored.flush();
+    }
+
+    @Override
+    public void tidy() {
+        stored.tidy();
+    }
+
+    @Override
+    public Health health() {
+        return stored.health();
+    }
+
+    @Override
+    public double backlog() {
+        return stored.backlog();
+    }
+
+    @Override
+    public void close() {
+        stored.close();
+    }
+
+    /// Where a range is stored. The history comes first, so that a deletion in this order keeps the invariants.
+    private static List<KeyRange> sections(
+            Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        if (family != Family.WRITE) {
+            return List.of(new KeyRange(lower, upper));
+        }
+        KeyRange keys = NewestSection.userKeysBetween(lower, upper);
+        return List.of(
+                new KeyRange(NewestSection.excludedFrom(lower), upper),
+                new KeyRange(NewestSection.lower(keys), NewestSection.upper(keys)));
+    }
+
+    private void moveFrontier(@Nullable ByteSlice key, SectionWriter writer) {
+        Frontier moved = new Frontier(true, key);
+        writer.add(new EngineBatch.Write(Family.STATE, Frontier.RECORD, moved.encode()));
+        writer.finish();
+        frontier = moved;
+        epoch.incrementAndGet();
+    }
+
+    private void shared(Runnable body) {
+        holding(lock.readLock(), body);
+    }
+
+    private void exclusively(Runnable body) {
+        holding(lock.writeLock(), body);
+    }
+
+    private static void holding(Lock held, Runnable body) {
+        held.lock();
+        try {
+            body.run();
+        } finally {
+            held.unlock();
+        }
+    }
+}

@@ -1,0 +1,462 @@
+package io.quorate.region.layout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.BulkLoad;
+import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.EngineSnapshot.Cursor;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
+import io.quorate.region.api.SstFormat;
+import io.quorate.region.api.StorageEngine;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.format.FamilyRanges;
+import io.quorate.region.format.ShortValue;
+import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
+import io.quorate.region.format.WriteRecord.Kind;
+import io.quorate.region.mvcc.GarbageScan;
+import io.quorate.region.mvcc.MvccReader;
+import io.quorate.region.mvcc.RangeScan;
+import io.quorate.region.mvcc.ReadView;
+import io.quorate.region.skip.SkippingSnapshot;
+import io.quorate.region.testing.MemoryEngine;
+import io.quorate.region.testing.MemoryStorage;
+import io.quorate.tso.api.Timestamp;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/// Compares the engine with one sorted map of all records, under writes, steps of the conversion, files, sweeps, copies and
+/// crashes.
+class VersionEngineTest {
+    private static final int SEEDS =
+            Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 3_000 : 40);
+    private static final int KEYS = 14;
+
+    @Test
+    void showsTheSameRecordsInEveryState() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Run run = new Run(seed);
+            for (int step = 0; step < 120; step++) {
+                try {
+                    run.step();
+                    run.check();
+                } catch (AssertionError | RuntimeException e) {
+                    throw new AssertionError("seed " + seed + ", step " + step, e);
+                }
+            }
+            run.checkNothingLeaks();
+        }
+    }
+
+    @Test
+    void writesOnlyTheOldLayoutBeforeTheConversion() {
+        Run run = new Run(1);
+        for (int i = 0; i < 20; i++) {
+            run.write();
+        }
+        run.copy();
+        try (EngineSnapshot raw = new MemoryEngine(run.storage).snapshot();
+                Cursor all = raw.cursor(Family.WRITE, ByteSlice.EMPTY, null)) {
+            List<ByteSlice> keys = new ArrayList<>();
+            for (all.seekToFirst(); all.valid(); all.next()) {
+                keys.add(all.key());
+            }
+            assertThat(keys).containsExactlyElementsOf(run.model.keySet());
+            assertThat(raw.countBytes(Family.STATE, ByteSlice.EMPTY, null, 1)).isZero();
+        }
+    }
+
+    /// Runs of zeros, which begin each other and resemble the section's prefix, and ordinary keys.
+    private static ByteSlice key(int number) {
+        return number < 4
+                ? ByteSlice.wrap(new byte[4 * number])
+                : ByteSlice.utf8("key" + (100 + number) + "x".repeat(number % 4));
+    }
+
+    private static final class Run {
+        final Random random;
+
+        /// Every record, with its value inside.
+        final TreeMap<ByteSlice, WriteRecord> model = new TreeMap<>();
+
+        /// The entries that a crash would replay.
+        final List<Runnable> log = new ArrayList<>();
+
+        MemoryStorage storage = new MemoryStorage();
+        VersionEngine engine;
+        long time = 10;
+        Timestamp safePoint = Timestamp.ZERO;
+        boolean writesAfterSnapshot;
+
+        Run(long seed) {
+            random = new Random(seed);
+            open();
+        }
+
+        void open() {
+            MemoryEngine memory = new MemoryEngine(storage);
+            engine =
+                    new VersionEngine(
+                            (StorageEngine)
+                                    Proxy.newProxyInstance(
+                                            StorageEngine.class.getClassLoader(),
+                                            new Class<?>[] {StorageEngine.class},
+                                            (_, method, arguments) -> {
+                                                Object result = method.invoke(memory, arguments);
+                                                if (method.getName().equals("flush")) {
+                                                    log.clear();
+                                                }
+                                                if (writesAfterSnapshot
+                                                        && method.getName().equals("snapshot")) {
+                                                    writesAfterSnapshot = false;
+                                                    write();
+                                                }
+                                                return result;
+                                            }));
+        }
+
+        void step() {
+            switch (random.nextInt(16)) {
+                case 0, 1 -> {
+                    writesAfterSnapshot = random.nextBoolean();
+                    engine.convert(1 + random.nextInt(20));
+                    writesAfterSnapshot = false;
+                }
+                case 2 -> engine.flush();
+                case 3 -> {
+                    open();
+                    List<Runnable> entries = List.copyOf(log);
+                    log.clear();
+                    entries.forEach(this::apply);
+                }
+                case 4 -> {
+                    safePoint =
+                            Timestamp.max(
+                                    safePoint,
+                                    new Timestamp(Math.max(0, time - 4L * random.nextInt(20))));
+                    sweep(random.nextInt(30));
+                }
+                case 5, 6 -> ingest();
+                case 7 -> share();
+                case 8 -> {
+                    if (random.nextInt(4) == 0) {
+                        copy();
+                    }
+                }
+                default -> write();
+            }
+        }
+
+        void apply(Runnable entry) {
+            entry.run();
+            log.add(entry);
+        }
+
+        void write() {
+            EngineBatch prewrite = new EngineBatch();
+            EngineBatch commit = new EngineBatch();
+            for (int left = 1 + random.nextInt(5); left > 0; left--) {
+                ByteSlice key = key(random.nextInt(3) == 0 ? 5 : random.nextInt(KEYS));
+                Kind kind =
+                        List.of(
+                                        Kind.PUT,
+                                        Kind.PUT,
+                                        Kind.DELETE,
+                                        Kind.DELETE,
+                                        Kind.LOCK,
+                                        Kind.ROLLBACK)
+                                .get(random.nextInt(6));
+                WriteRecord record =
+                        add(key, kind, List.of(0, 200, 300, 300, 10_000).get(random.nextInt(5)));
+                if (!logged(record).equals(record)) {
+                    (random.nextBoolean() ? prewrite : commit)
+                            .put(
+                                    Family.DEFAULT,
+                                    VersionKey.encode(key, record.start()),
+                                    record.shortValue());
+                }
+                commit.put(
+                        Family.WRITE,
+                        VersionKey.encode(key, new Timestamp(time - 1)),
+                        logged(record).encode());
+            }
+            apply(() -> engine.write(prewrite));
+            apply(() -> engine.write(commit));
+        }
+
+        WriteRecord add(ByteSlice key, Kind kind, int bytes) {
+            time += 4;
+            WriteRecord record =
+                    new WriteRecord(
+                            kind,
+                            new Timestamp(time - 2),
+                            false,
+                            kind == Kind.PUT ? ByteSlice.utf8(time + "v".repeat(bytes)) : null);
+            model.put(VersionKey.encode(key, new Timestamp(time - 1)), record);
+            return record;
+        }
+
+        static WriteRecord logged(WriteRecord record) {
+            return record.shortValue() == null || ShortValue.fits(record.shortValue())
+                    ? record
+                    : record.withValue(null);
+        }
+
+        /// A leader in either layout adds a sharer to a PUT.
+        void share() {
+            Map.Entry<ByteSlice, WriteRecord> put = model.ceilingEntry(anyVersionKey());
+            if (put != null
+                    && put.getValue().kind() == Kind.PUT
+                    && VersionKey.timestamp(put.getKey()).isAfter(safePoint)) {
+                WriteRecord shared =
+                        put.getValue()
+                                .sharedWith(
+                                        WriteRecord.committing(
+                                                LockKind.LOCK,
+                                                new Timestamp(2),
+                                                null,
+                                                RowLock.KEY_SHARE));
+                model.put(put.getKey(), shared);
+                EngineBatch batch = new EngineBatch();
+                batch.put(
+                        Family.WRITE,
+                        put.getKey(),
+                        (random.nextBoolean() ? shared : logged(shared)).encode());
+                apply(() -> engine.write(batch));
+            }
+        }
+
+        /// A file for a key of which the leader has no record, though this replica may not have swept it yet.
+        void ingest() {
+            ByteSlice key = key(random.nextInt(KEYS));
+            if (valueAt(key, Timestamp.MAX) != null
+                    || !model.subMap(VersionKey.prefix(key), VersionKey.encode(key, safePoint))
+                            .isEmpty()) {
+                return;
+            }
+            ByteSlice record = add(key, Kind.PUT, 0).encode();
+            Timestamp commit = new Timestamp(time - 1);
+            try (SstFormat.Writer writer = engine.sstFormat().newWriter(Family.WRITE)) {
+                if (random.nextBoolean()) {
+                    writer.put(NewestSection.key(key), NewestSection.entry(commit, record));
+                    ByteSlice file = writer.finish();
+                    // RocksDB flushes the writes that a file overlaps.
+                    apply(() -> {
+                        engine.flush();
+                        engine.ingest(Family.WRITE, file);
+                    });
+                } else {
+                    writer.put(VersionKey.encode(key, commit), record);
+                    ByteSlice file = writer.finish();
+                    apply(() -> engine.ingestUnconverted(file, new KeyRange(key, null)));
+                }
+            }
+        }
+
+        void sweep(int pages) {
+            ByteSlice from = ByteSlice.EMPTY;
+            ByteSlice unjudged = null;
+            for (int left = pages; left > 0 && from != null; left--) {
+                try (VersionSnapshot snapshot = engine.snapshot()) {
+                    GarbageScan.Page page =
+                            GarbageScan.page(
+                                    snapshot,
+                                    new KeyRange(from, null),
+                                    safePoint,
+                                    1 + random.nextInt(9),
+                                    unjudged);
+                    if (random.nextInt(8) == 0) {
+                        engine.convert(5);
+                    }
+                    engine.write(page.garbage());
+                    from = page.resumeAt();
+                    unjudged = page.unjudged();
+                }
+            }
+        }
+
+        /// As a Raft snapshot to another store.
+        void copy() {
+            try (VersionSnapshot source = engine.snapshot()) {
+                storage = new MemoryStorage();
+                open();
+                if (source.usesSections() && random.nextBoolean()) {
+                    engine.convert(1);
+                }
+                try (BulkLoad load = engine.bulkLoad()) {
+                    for (Family family : List.of(Family.DEFAULT, Family.WRITE)) {
+                        FamilyRanges.forEach(
+                                source,
+                                family,
+                                KeyRange.ALL,
+                                (key, value) -> load.put(family, key, value));
+                        assertThat(engine.convert(1)).isNotPositive();
+                    }
+                    load.finish();
+                }
+            }
+            engine.flush();
+        }
+
+        ByteSlice anyVersionKey() {
+            return VersionKey.encode(
+                    key(random.nextInt(KEYS)), new Timestamp(random.nextLong(time + 20)));
+        }
+
+        ByteSlice valueAt(ByteSlice key, Timestamp read) {
+            return model
+                    .subMap(VersionKey.encode(key, read), VersionKey.encode(key, Timestamp.ZERO))
+                    .values()
+                    .stream()
+                    .filter(WriteRecord::changesValue)
+                    .findFirst()
+                    .map(WriteRecord::shortValue)
+                    .orElse(null);
+        }
+
+        void check() {
+            try (VersionSnapshot snapshot = engine.snapshot()) {
+                TreeMap<ByteSlice, WriteRecord> stored = records(snapshot);
+                assertThat(model.entrySet().containsAll(stored.entrySet())).isTrue();
+                assertThat(model.keySet())
+                        .allMatch(key ->
+                                stored.containsKey(key)
+                                        || !VersionKey.timestamp(key).isAfter(safePoint));
+                checkCursor(snapshot, stored);
+                checkReads(
+                        snapshot,
+                        new Timestamp(
+                                random.nextBoolean()
+                                        ? time
+                                        : random.nextLong(safePoint.value(), time + 1)));
+            }
+        }
+
+        static TreeMap<ByteSlice, WriteRecord> records(VersionSnapshot snapshot) {
+            TreeMap<ByteSlice, WriteRecord> records = new TreeMap<>();
+            FamilyRanges.forEach(
+                    snapshot,
+                    Family.WRITE,
+                    KeyRange.ALL,
+                    (key, bytes) -> {
+                        WriteRecord record = WriteRecord.decode(bytes);
+                        assertThat(
+                                        records.put(
+                                                                key,
+                                                                record.withValue(
+                                                                        snapshot.value(
+                                                                                VersionKey.userKey(
+                                                                                        key),
+                                                                                record)))
+                                                        == null
+                                                && bytes.equals(snapshot.get(Family.WRITE, key)))
+                                .isTrue();
+                    });
+            return records;
+        }
+
+        void checkCursor(VersionSnapshot snapshot, TreeMap<ByteSlice, WriteRecord> stored) {
+            TreeSet<ByteSlice> bounds = new TreeSet<>(List.of(anyVersionKey(), anyVersionKey()));
+            TreeSet<ByteSlice> keys =
+                    new TreeSet<>(
+                            List.copyOf(stored.subMap(bounds.first(), bounds.last()).keySet()));
+            try (Cursor cursor = snapshot.cursor(Family.WRITE, bounds.first(), bounds.last())) {
+                ByteSlice at = null;
+                for (int move = 0; move < 12; move++) {
+                    ByteSlice target = anyVersionKey();
+                    switch (random.nextInt(at == null ? 2 : 6)) {
+                        case 0 -> {
+                            cursor.seek(target);
+                            at = keys.ceiling(target);
+                        }
+                        case 1 -> {
+                            cursor.seekForPrevious(target);
+                            at = keys.floor(target);
+                        }
+                        case 2, 3 -> {
+                            cursor.next();
+                            at = keys.higher(at);
+                        }
+                        default -> {
+                            cursor.previous();
+                            at = keys.lower(at);
+                        }
+                    }
+                    assertThat(cursor.valid() ? cursor.key() : null).isEqualTo(at);
+                }
+            }
+        }
+
+        void checkReads(VersionSnapshot snapshot, Timestamp read) {
+            int end = 1 + random.nextInt(KEYS);
+            List<KeyValue> rows = new ArrayList<>();
+            try (MvccReader reader = new MvccReader(snapshot, KeyRange.ALL);
+                    KeyRecords records = new KeyRecords(snapshot, KeyRange.ALL)) {
+                for (int i = 0; i < end; i++) {
+                    ByteSlice key = key(i);
+                    ByteSlice value = valueAt(key, read);
+                    assertThat(reader.valueAt(key, read)).isEqualTo(value);
+                    if (value != null) {
+                        rows.add(new KeyValue(key, value));
+                    }
+                    List<ByteSlice> later = new ArrayList<>();
+                    records.find(
+                            key,
+                            records.newestChanges(List.of(key)).getFirst(),
+                            new Timestamp(read.value() + 1),
+                            version -> !later.add(VersionKey.encode(key, version.at())));
+                    assertThat(later)
+                            .isEqualTo(
+                                    List.copyOf(
+                                            model.subMap(
+                                                            VersionKey.prefix(key),
+                                                            VersionKey.encode(key, read))
+                                                    .keySet()));
+                }
+            }
+            boolean reverse = random.nextBoolean();
+            assertThat(
+                            RangeScan.scan(
+                                            SkippingSnapshot.plain(snapshot),
+                                            new KeyRange(ByteSlice.EMPTY, key(end)),
+                                            reverse,
+                                            99,
+                                            1 << 20,
+                                            new ReadView(read, List.of()))
+                                    .rows())
+                    .isEqualTo(reverse ? rows.reversed() : rows);
+        }
+
+        void checkNothingLeaks() {
+            engine.convert(1_000);
+            safePoint = new Timestamp(time);
+            sweep(1_000);
+            check();
+            try (VersionSnapshot snapshot = engine.snapshot();
+                    Cursor history = snapshot.history(KeyRange.ALL)) {
+                history.seekToFirst();
+                assertThat(history.valid()).isFalse();
+                assertThat(records(snapshot).values())
+                        .allMatch(record -> record.kind() == Kind.PUT);
+                FamilyRanges.forEach(
+                        snapshot,
+                        Family.DEFAULT,
+                        KeyRange.ALL,
+                        (key, value) ->
+                                assertThat(valueAt(VersionKey.userKey(key), safePoint))
+                                        .isEqualTo(value));
+            }
+        }
+    }
+}
