@@ -114,6 +114,12 @@ public final class RegionRouter implements RegionClient, RegionCaller {
     }
 
     @Override
+    public boolean isLedHere(ByteSlice key) {
+        RegionLocation known = cache.find(key);
+        return local != null && known != null && env.node().equals(known.leader());
+    }
+
+    @Override
     public SendResult readNearby(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
         RegionReply reply =
@@ -143,6 +149,9 @@ public final class RegionRouter implements RegionClient, RegionCaller {
     @Override
     public RegionDescriptor lastRegionOf(KeyRange range) {
         RegionLocation known = cache.lastBefore(range.end());
+        if (known != null && range.equals(range.intersect(known.region().range()))) {
+            return known.region();
+        }
         ByteSlice from = range.start();
         if (known != null && known.region().range().start().compareTo(from) > 0) {
             from = known.region().range().start();

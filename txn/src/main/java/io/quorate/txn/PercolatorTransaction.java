@@ -387,7 +387,7 @@ final class PercolatorTransaction implements InternalTransaction {
         lifetime.checkRunning();
         return ranges.stream().anyMatch(buffer::hasWritesIn)
                 ? InternalTransaction.super.scanFronts(ranges, rows)
-                : snapshots.reader().scanFronts(ranges, rows);
+                : snapshots.reader().scanFronts(ranges, rows, ValueBudget.unlimited());
     }
 
     @Override
@@ -403,6 +403,19 @@ final class PercolatorTransaction implements InternalTransaction {
     @Override
     public void dropPrefetched() {
         reads.dropPrefetched();
+    }
+
+    @Override
+    public @Nullable List<@Nullable ByteSlice> tryGetEach(List<ByteSlice> keys, long bytesMax) {
+        ValueBudget budget = ValueBudget.stopping(bytesMax);
+        List<@Nullable ByteSlice> values = reads.getEach(keys, budget);
+        return budget.isStopped() ? null : values;
+    }
+
+    @Override
+    public List<RowCursor> scanAll(
+            List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows) {
+        return reads.scanAll(ranges, reverse, expectedRows, frontRows);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.Program;
 import io.quorate.txn.api.Transaction.ProgramCursor;
 import io.quorate.txn.api.Transaction.RowCursor;
@@ -18,7 +19,7 @@ import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.read.SnapshotCursor;
 import io.quorate.txn.read.SortedKeys;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,50 +64,81 @@ final class TransactionReads {
     }
 
     Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys, ValueBudget budget) {
-        lifetime.checkRunning();
-        List<ByteSlice> missing = new ArrayList<>(keys.size());
-        BitSet isMissing = new BitSet(keys.size());
-        @Nullable ByteSlice[] ready = new ByteSlice[keys.size()];
-        for (int i = 0; i < ready.length; i++) {
-            ByteSlice key = keys.get(i);
-            if (buffer.shows(key)) {
-                continue;
-            }
-            List<KeyValue> row = readPrefetched(key);
-            if (row == null) {
-                missing.add(key);
-                isMissing.set(i);
-            } else if (!row.isEmpty()) {
-                ready[i] = row.getFirst().value();
-            }
-        }
-        SortedKeys sorted = new SortedKeys(missing);
-        List<@Nullable ByteSlice> found =
-                missing.isEmpty()
-                        ? List.of()
-                        : snapshots.reader().valuesOf(sorted.distinct(), budget);
+        List<@Nullable ByteSlice> found = getEach(keys, budget);
         Map<ByteSlice, ByteSlice> values = LinkedHashMap.newLinkedHashMap(keys.size());
-        int nextMissing = 0;
-        for (int i = 0; i < ready.length; i++) {
-            ByteSlice key = keys.get(i);
-            ByteSlice value;
-            if (isMissing.get(i)) {
-                value = found.get(sorted.placeOf(nextMissing++));
-            } else {
-                Write own = buffer.get(key);
-                value = budget.keep(own != null ? own.value() : ready[i]);
-            }
-            if (budget.isStopped()) {
-                break;
-            }
+        for (int i = 0; i < keys.size(); i++) {
+            ByteSlice value = found.get(i);
             if (value != null) {
-                values.put(key, value);
+                values.put(keys.get(i), value);
             }
         }
         return values;
     }
 
-    RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
+    /// The value of each key, or null. Incomplete if the budget stops.
+    List<@Nullable ByteSlice> getEach(List<ByteSlice> keys, ValueBudget budget) {
+        lifetime.checkRunning();
+        @Nullable ByteSlice[] values = new ByteSlice[keys.size()];
+        List<ByteSlice> missing = new ArrayList<>(values.length);
+        int[] missingAt = new int[values.length];
+        for (int i = 0; i < values.length && !budget.isStopped(); i++) {
+            ByteSlice key = keys.get(i);
+            Write own = buffer.get(key);
+            if (own != null) {
+                values[i] = budget.keep(own.value());
+                continue;
+            }
+            List<KeyValue> row = readPrefetched(key);
+            if (row == null) {
+                missingAt[missing.size()] = i;
+                missing.add(key);
+            } else if (!row.isEmpty()) {
+                values[i] = budget.keep(row.getFirst().value());
+            }
+        }
+        if (!missing.isEmpty()) {
+            SortedKeys sorted = new SortedKeys(missing);
+            List<@Nullable ByteSlice> found =
+                    snapshots.reader().valuesOf(sorted.distinct(), budget);
+            for (int i = 0; i < missing.size(); i++) {
+                values[missingAt[i]] = found.get(sorted.placeOf(i));
+            }
+        }
+        return Arrays.<@Nullable ByteSlice>asList(values);
+    }
+
+    List<RowCursor> scanAll(
+            List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows) {
+        List<RowCursor> cursors = new ArrayList<>(ranges.size());
+        List<SnapshotCursor> waiting = new ArrayList<>(ranges.size());
+        List<KeyRange> unread = new ArrayList<>(ranges.size());
+        for (KeyRange range : ranges) {
+            SnapshotCursor cursor = scan(range, reverse, expectedRows);
+            cursors.add(cursor);
+            if (cursor.hasRowsToFetch()) {
+                waiting.add(cursor);
+                unread.add(range);
+            }
+        }
+        List<List<KeyValue>> fronts =
+                snapshots
+                        .reader()
+                        .scanFronts(
+                                unread,
+                                frontRows,
+                                ValueBudget.stopping(Transaction.SCAN_EACH_BYTES_MAX));
+        for (int i = 0; i < fronts.size(); i++) {
+            List<KeyValue> front = fronts.get(i);
+            if (front.size() < frontRows) {
+                waiting.get(i).over(front);
+            } else if (!reverse) {
+                waiting.get(i).beginWith(front);
+            }
+        }
+        return cursors;
+    }
+
+    SnapshotCursor scan(KeyRange range, boolean reverse, int expectedRows) {
         lifetime.checkRunning();
         SnapshotCursor cursor =
                 new SnapshotCursor(

@@ -10,6 +10,11 @@ import java.util.function.Function;
 public interface RegionCaller {
     SendResult call(ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> call);
 
+    /// Whether a call for this key is expected to run on the caller's thread. Only a hint.
+    default boolean isLedHere(ByteSlice key) {
+        return false;
+    }
+
     /// The client itself, or an adapter for one that implements only the released interface.
     static RegionCaller of(RegionClient client) {
         return client instanceof RegionCaller caller

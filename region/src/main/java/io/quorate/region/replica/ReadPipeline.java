@@ -195,6 +195,10 @@ final class ReadPipeline {
 
     /// Scans the ranges, of which the first must begin in this region, as far as they lie in it.
     RegionReply scanEach(RegionRequest.ScanEach request, Deadline deadline) {
+        return outwaitingCommits(() -> scanEachOnce(request, deadline), deadline);
+    }
+
+    private RegionReply scanEachOnce(RegionRequest.ScanEach request, Deadline deadline) {
         ReadView view = view(request.read(), request.resolved(), List.of());
         List<KeyRange> asked = request.ranges();
         return scanVersions(
@@ -307,11 +311,13 @@ final class ReadPipeline {
     }
 
     private ReadGuard.@Nullable Publication obstacle(List<KeyRange> ranges, Timestamp read) {
-        return ranges.stream()
-                .map(range -> guard.obstacle(range, read))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+        for (KeyRange range : ranges) {
+            ReadGuard.Publication found = guard.obstacle(range, read);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
     }
 
     /// Reads versions in what of the range lies in this region; its beginning must lie here.

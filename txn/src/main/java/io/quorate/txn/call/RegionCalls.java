@@ -67,6 +67,11 @@ public final class RegionCalls {
         return caller.call(key, timeoutNanos, call);
     }
 
+    /// See [RegionCaller#isLedHere].
+    public boolean isLedHere(ByteSlice key) {
+        return caller.isLedHere(key);
+    }
+
     /// See [RegionClient#readNearby].
     public SendResult readNearby(ByteSlice key, Function<RegionHeader, RegionRequest> request) {
         return client.readNearby(key, TIMEOUT_NANOS, request);

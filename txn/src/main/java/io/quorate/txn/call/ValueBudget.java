@@ -41,9 +41,25 @@ public final class ValueBudget {
     }
 
     public List<@Nullable ByteSlice> keepAll(List<@Nullable ByteSlice> values) {
+        long sum = 0;
+        for (ByteSlice value : values) {
+            sum += value == null ? 0 : value.length();
+        }
+        long before = bytes.getAndAdd(sum);
+        if (before + sum <= bytesMax) {
+            return values;
+        }
         List<@Nullable ByteSlice> kept = new ArrayList<>(values.size());
-        values.forEach(value -> kept.add(keep(value)));
+        for (ByteSlice value : values) {
+            kept.add(value == null || before <= bytesMax ? value : DROPPED);
+            before += value == null ? 0 : value.length();
+        }
         return kept;
+    }
+
+    /// All that was counted, dropped values too.
+    public long bytes() {
+        return bytes.get();
     }
 
     public void count(long more) {

@@ -3,10 +3,12 @@ package io.quorate.txn.internal;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RowLock;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,18 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
 
     @Override
     public void checkInserts() {}
+
+    @Override
+    public @Nullable List<@Nullable ByteSlice> tryGetEach(List<ByteSlice> keys, long bytesMax) {
+        Map<ByteSlice, ByteSlice> values = tryGetAll(keys, bytesMax);
+        return values == null ? null : keys.stream().<@Nullable ByteSlice>map(values::get).toList();
+    }
+
+    @Override
+    public List<RowCursor> scanAll(
+            List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows) {
+        return ranges.stream().map(range -> scan(range, reverse, expectedRows)).toList();
+    }
 
     @Override
     public void checkLocks() {}

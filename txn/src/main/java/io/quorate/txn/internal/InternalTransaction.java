@@ -97,6 +97,16 @@ public interface InternalTransaction extends Transaction {
     /// undoes a write from before the mark, whether or not the statement has begun.
     Runnable restartPoint();
 
+    /// As [#tryGetAll], by position: the value of each key, or null.
+    @Nullable List<@Nullable ByteSlice> tryGetEach(List<ByteSlice> keys, long bytesMax);
+
+    /// A [#scan] of each range. The first `frontRows` rows of all are fetched together, unless they exceed
+    /// [#SCAN_EACH_BYTES_MAX].
+    ///
+    /// @param ranges in ascending order, without overlaps
+    List<RowCursor> scanAll(
+            List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows);
+
     ConstraintAccess constraints();
 
     /// Throws the error of the first key that the running statement has inserted and that its snapshot shows. Takes no lock.

@@ -29,6 +29,9 @@ public final class SnapshotCursor implements RowCursor {
     private int pageAt;
     private int pageRows;
 
+    /// How many of the expected rows are still to be fetched.
+    private int wantedRows;
+
     /// The next page, on its way.
     private @Nullable Promise<Fetched> ahead;
 
@@ -48,6 +51,7 @@ public final class SnapshotCursor implements RowCursor {
         this.reader = reader;
         this.reverse = reverse;
         this.own = own;
+        this.wantedRows = Math.max(0, expectedRows);
         this.nextOwn = own.get();
         this.rest = range.isEmpty() ? null : range;
         this.pageRows = expectedRows <= 0 ? FIRST_PAGE_ROWS : Math.min(expectedRows, PAGE_ROWS_MAX);
@@ -58,6 +62,21 @@ public final class SnapshotCursor implements RowCursor {
         page = reverse ? rows.reversed() : rows;
         rest = null;
         return this;
+    }
+
+    /// Before the first row of a forward scan: the snapshot's first rows of the range are these, one at least.
+    public void beginWith(List<KeyValue> rows) {
+        KeyRange behind =
+                new KeyRange(
+                        rows.getLast().key().successor(),
+                        Check.present(rest, "a range with rows is not empty").end());
+        page = rows;
+        rest = behind.isEmpty() ? null : behind;
+        wantedRows = Math.max(0, wantedRows - rows.size());
+    }
+
+    public boolean hasRowsToFetch() {
+        return rest != null;
     }
 
     @Override
@@ -99,15 +118,17 @@ public final class SnapshotCursor implements RowCursor {
             }
             SnapshotReader.Page fetched =
                     ahead == null
-                            ? reader.page(rest, reverse, pageRows)
+                            ? reader.page(rest, reverse, nextPageRows())
                             : Cancellation.await(ahead).page();
             page = fetched.rows();
             countPage();
             rest = fetched.rest();
             pageAt = 0;
+            boolean isSatisfied = wantedRows > 0 && wantedRows <= page.size();
+            wantedRows = Math.max(0, wantedRows - page.size());
             ahead =
-                    rest != null && pageRows == PAGE_ROWS_MAX
-                            ? reader.pageAhead(rest, reverse, pageRows)
+                    rest != null && pageRows == PAGE_ROWS_MAX && !isSatisfied
+                            ? reader.pageAhead(rest, reverse, nextPageRows())
                             : null;
             // A page that a region's border cut short says nothing about the demand.
             if (page.size() == pageRows || pageRows >= FIRST_PAGE_ROWS) {
@@ -115,6 +136,10 @@ public final class SnapshotCursor implements RowCursor {
             }
         }
         return page.get(pageAt);
+    }
+
+    private int nextPageRows() {
+        return wantedRows > 0 ? Math.min(wantedRows, pageRows) : pageRows;
     }
 
     private int order(ByteSlice one, ByteSlice other) {

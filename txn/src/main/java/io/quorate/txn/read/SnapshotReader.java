@@ -7,6 +7,7 @@ import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.KeyError;
@@ -57,6 +58,9 @@ public final class SnapshotReader {
 
     /// Keys that are read at once; more are read in parts, side by side.
     private static final int PART_KEYS_MAX = 256;
+
+    /// Up to so many keys or ranges, regions that this node leads are read on the caller's thread.
+    private static final int INLINE_KEYS_MAX = 1_024;
 
     /// How many lost answers in a row a read takes.
     private static final int UNANSWERED_MAX = 5;
@@ -162,11 +166,12 @@ public final class SnapshotReader {
                 waiting.pause();
             }
             List<Part> parts = byRequest(open);
-            List<Supplier<Optional<List<@Nullable ByteSlice>>>> requests = new ArrayList<>();
-            parts.forEach(
-                    part -> requests.add(() -> Optional.ofNullable(getBatch(part.keys(), budget))));
             List<Optional<List<@Nullable ByteSlice>>> answers =
-                    Fanout.all(calls.env(), "get", requests);
+                    readParts(
+                            parts,
+                            keys.size(),
+                            part -> part.keys().getFirst(),
+                            part -> Optional.ofNullable(getBatch(part.keys(), budget)));
             open = new ArrayList<>();
             for (int i = 0; i < parts.size(); i++) {
                 List<@Nullable ByteSlice> values = answers.get(i).orElse(null);
@@ -180,6 +185,26 @@ public final class SnapshotReader {
             }
         }
         return found;
+    }
+
+    /// Reads the parts side by side, unless starting threads would cost more than the reads.
+    private <P, T> List<T> readParts(
+            List<P> parts, int keys, Function<P, ByteSlice> firstKey, Function<P, T> read) {
+        boolean isInline =
+                parts.size() <= 1
+                        || (keys <= INLINE_KEYS_MAX
+                                && parts.stream().map(firstKey).allMatch(calls::isLedHere));
+        if (!isInline) {
+            return Fanout.all(
+                    calls.env(),
+                    "read",
+                    parts.stream().<Supplier<T>>map(part -> () -> read.apply(part)).toList());
+        }
+        List<T> results = new ArrayList<>(parts.size());
+        for (P part : parts) {
+            results.add(read.apply(part));
+        }
+        return results;
     }
 
     private List<Part> byRequest(List<Part> open) {
@@ -214,12 +239,14 @@ public final class SnapshotReader {
         return rows;
     }
 
-    /// The first rows of each range: `rows`, or all that it has. Only that part counts as read.
+    /// The first rows of each range: `rows`, or all that it has. Only that part counts as read. Empty if the budget
+    /// stops.
     ///
     /// @param ranges in order, without overlaps
-    public List<List<KeyValue>> scanFronts(List<KeyRange> ranges, int rows) {
-        List<List<KeyValue>> fronts = frontOfEach(ranges, rows, ValueBudget.unlimited());
-        for (int i = 0; reads != null && i < ranges.size(); i++) {
+    public List<List<KeyValue>> scanFronts(List<KeyRange> ranges, int rows, ValueBudget budget) {
+        List<List<KeyValue>> fronts = frontOfEach(ranges, rows, budget);
+        StatementMemory.need(fronts.isEmpty() ? 0 : budget.bytes());
+        for (int i = 0; reads != null && i < fronts.size(); i++) {
             KeyRange range = ranges.get(i);
             List<KeyValue> front = fronts.get(i);
             reads.add(
@@ -233,18 +260,23 @@ public final class SnapshotReader {
     /// Up to `rowsMax` rows of each range. Empty if the budget stops.
     private List<List<KeyValue>> frontOfEach(
             List<KeyRange> ranges, int rowsMax, ValueBudget budget) {
-        List<Supplier<List<KeyValue>>> parts = new ArrayList<>();
-        List<KeyRange> some = ranges.stream().filter(range -> !range.isEmpty()).toList();
+        List<List<KeyRange>> parts = new ArrayList<>();
+        List<KeyRange> some = new ArrayList<>(ranges);
+        some.removeIf(KeyRange::isEmpty);
         for (List<KeyRange> batch :
                 calls.batches(some, KeyRange::start, range -> range.start().length())) {
             for (int from = 0; from < batch.size(); from += PART_KEYS_MAX) {
                 int to = Math.min(from + PART_KEYS_MAX, batch.size());
-                List<KeyRange> part = batch.subList(from, to);
-                parts.add(() -> fronts(part, rowsMax, budget));
+                parts.add(batch.subList(from, to));
             }
         }
         List<KeyValue> found = new ArrayList<>();
-        Fanout.all(calls.env(), "scan-each", parts).forEach(found::addAll);
+        readParts(
+                        parts,
+                        some.size(),
+                        part -> part.getFirst().start(),
+                        part -> fronts(part, rowsMax, budget))
+                .forEach(found::addAll);
         if (budget.isStopped()) {
             return List.of();
         }
@@ -286,9 +318,11 @@ public final class SnapshotReader {
                 continue;
             }
             keysRead.add(page.rows().size());
+            long bytes = 0;
             for (KeyValue row : page.rows()) {
-                budget.count(row.key().length() + row.value().length());
+                bytes += row.key().length() + row.value().length();
             }
+            budget.count(bytes);
             if (budget.isStopped()) {
                 return List.of();
             }

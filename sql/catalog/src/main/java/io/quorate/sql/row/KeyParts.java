@@ -64,6 +64,24 @@ public final class KeyParts {
         return value;
     }
 
+    /// As [#decode], without making the value if its type has a fixed width.
+    static void skip(SqlType type, ColumnOrder order, ByteSlice key, ByteReader in) {
+        int width =
+                switch (type.kind()) {
+                    case BOOL -> 1;
+                    case INT2 -> Short.BYTES;
+                    case INT4, DATE -> Integer.BYTES;
+                    case INT8, TIMESTAMP, TIMESTAMPTZ -> Long.BYTES;
+                    case UUID -> 2 * Long.BYTES;
+                    default -> 0;
+                };
+        if (width > 0 && in.skipIf(KeyEncoding.VALUE)) {
+            in.skip(width);
+        } else {
+            decode(type, order, key, in);
+        }
+    }
+
     private static @Nullable Object decodeAscending(
             SqlType type, ColumnOrder order, ByteReader in) {
         if (order.localeFor(type) != null) {

@@ -45,7 +45,13 @@ public final class TableRows {
     /// How many columns of the key are read: up to the last one that is wanted.
     private final int keyColumnsRead;
 
+    /// How many wanted columns a row's value may hold.
+    private final int valueColumnsRead;
+
     private final boolean hasMissing;
+
+    /// What the keys of the rows begin with.
+    private final ByteSlice rowPrefix;
 
     public TableRows(TableDescriptor table) {
         this(table, null);
@@ -54,13 +60,15 @@ public final class TableRows {
     /// @param wantedPositions the columns that [#decode] reads, the others being NULL then; null for all
     public TableRows(TableDescriptor table, @Nullable BitSet wantedPositions) {
         this.table = table;
-        types = table.columns().stream().map(ColumnDescriptor::type).toArray(SqlType[]::new);
+        rowPrefix = Keys.indexPrefix(table, table.primary()).toSlice();
+        types = new SqlType[table.columns().size()];
         wanted = new boolean[types.length];
         primaryPositions = table.positionsOf(table.primary());
         storedInValue = new boolean[table.columns().size()];
         positionById = new int[table.nextColumnId()];
         Arrays.fill(positionById, -1);
         for (int i = 0; i < storedInValue.length; i++) {
+            types[i] = table.columns().get(i).type();
             storedInValue[i] = !table.columns().get(i).isHidden();
             positionById[table.columns().get(i).id()] = i;
         }
@@ -77,6 +85,20 @@ public final class TableRows {
             read = wanted[position] ? i + 1 : read;
         }
         keyColumnsRead = read;
+        int inValue = 0;
+        for (int i = 0; i < wanted.length; i++) {
+            inValue += wanted[i] && storedInValue[i] ? 1 : 0;
+        }
+        valueColumnsRead = inValue;
+    }
+
+    /// The columns that [#decode] reads.
+    public BitSet wantedPositions() {
+        BitSet positions = new BitSet(wanted.length);
+        for (int i = 0; i < wanted.length; i++) {
+            positions.set(i, wanted[i]);
+        }
+        return positions;
     }
 
     public TableDescriptor table() {
@@ -158,16 +180,22 @@ public final class TableRows {
 
     /// The row behind a key and value of the primary index.
     public @Nullable Object[] decode(ByteSlice key, ByteSlice value) {
-        @Nullable Object[] row = new Object[storedInValue.length];
-        boolean[] seen = new boolean[storedInValue.length];
-        decodeKeyInto(new ByteReader(Keys.withoutPrefix(key)), row, seen);
+        return decodeInto(key, value, new Object[types.length]);
+    }
+
+    /// As [#decode], into a row whose wanted columns are NULL. Its other columns stay as they are.
+    public @Nullable Object[] decodeInto(ByteSlice key, ByteSlice value, @Nullable Object[] row) {
+        boolean[] seen = hasMissing ? new boolean[types.length] : null;
+        if (keyColumnsRead > 0) {
+            decodeKeyInto(columnsOf(key), row, seen);
+        }
         ByteReader in = new ByteReader(value);
         int version = in.getByte();
         if (version != ROW_VERSION) {
             throw new CorruptBytes("table " + table.name() + " has a row of version " + version);
         }
-        decodeColumnsInto(in, row, seen);
-        if (hasMissing) {
+        decodeColumnsInto(in, valueColumnsRead, row, seen);
+        if (seen != null) {
             fillMissing(row, seen);
         }
         return counted(row, value);
@@ -175,7 +203,7 @@ public final class TableRows {
 
     /// Columns that were added after the row was written.
     private void fillMissing(@Nullable Object[] row, boolean[] seen) {
-        for (int i = 0; i < row.length; i++) {
+        for (int i = 0; i < seen.length; i++) {
             ByteSlice missing = table.columns().get(i).missing();
             if (!seen[i] && missing != null && wanted[i]) {
                 row[i] = ValueEncoding.decode(typeAt(i), missing);
@@ -263,19 +291,17 @@ public final class TableRows {
 
     /// The key of the row that an index entry stands for.
     public ByteSlice rowKeyOf(IndexDescriptor index, ByteSlice entryKey, ByteSlice entryValue) {
-        ByteWriter out = Keys.indexPrefix(table, table.primary());
-        out.putRaw(IndexMethod.of(index).referenceOf(this, index, entryKey, entryValue));
-        return out.toSlice();
+        return rowPrefix.concat(
+                IndexMethod.of(index).referenceOf(this, index, entryKey, entryValue));
     }
 
     /// For an ordered index.
     ByteSlice referenceOf(IndexDescriptor index, ByteSlice entryKey, ByteSlice entryValue) {
         ByteSlice reference = readReference(index, new ByteReader(entryValue));
         if (reference.isEmpty()) {
-            ByteSlice parts = Keys.withoutPrefix(entryKey);
-            ByteReader in = new ByteReader(parts);
+            ByteReader in = columnsOf(entryKey);
             for (int i = 0; i < index.columnIds().size(); i++) {
-                KeyParts.decode(typeOf(index, i), index.orders().get(i), parts, in);
+                KeyParts.skip(typeOf(index, i), index.orders().get(i), entryKey, in);
             }
             reference = in.getRaw(in.remaining());
         }
@@ -334,19 +360,26 @@ public final class TableRows {
 
     /// What is read of the row behind an entry of an index that covers it.
     public @Nullable Object[] decodeEntry(IndexDescriptor index, ByteSlice key, ByteSlice value) {
-        @Nullable Object[] row = new Object[storedInValue.length];
-        boolean[] seen = new boolean[storedInValue.length];
-        ByteSlice parts = Keys.withoutPrefix(key);
-        ByteReader inKey = new ByteReader(parts);
+        return decodeEntryInto(index, key, value, new Object[types.length]);
+    }
+
+    /// As [#decodeInto], for an entry.
+    public @Nullable Object[] decodeEntryInto(
+            IndexDescriptor index, ByteSlice key, ByteSlice value, @Nullable Object[] row) {
+        ByteReader inKey = columnsOf(key);
         for (int i = 0; i < index.columnIds().size(); i++) {
             int position = positionById[index.columnIds().get(i)];
-            Object read = KeyParts.decode(typeAt(position), index.orders().get(i), parts, inKey);
-            row[position] = wanted[position] ? read : null;
+            if (wanted[position]) {
+                row[position] =
+                        KeyParts.decode(typeAt(position), index.orders().get(i), key, inKey);
+            } else {
+                KeyParts.skip(typeAt(position), index.orders().get(i), key, inKey);
+            }
         }
         ByteReader inValue = new ByteReader(value);
         ByteSlice reference = readReference(index, inValue);
-        decodeKeyInto(reference.isEmpty() ? inKey : new ByteReader(reference), row, seen);
-        decodeColumnsInto(inValue, row, seen);
+        decodeKeyInto(reference.isEmpty() ? inKey : new ByteReader(reference), row, null);
+        decodeColumnsInto(inValue, Integer.MAX_VALUE, row, null);
         return counted(row, value);
     }
 
@@ -373,24 +406,44 @@ public final class TableRows {
         return typeAt(positionById[index.columnIds().get(column)]);
     }
 
+    /// A reader of a key that stands behind the index's prefix.
+    private static ByteReader columnsOf(ByteSlice key) {
+        ByteReader in = new ByteReader(key);
+        in.skip(Keys.INDEX_PREFIX_BYTES);
+        return in;
+    }
+
     /// @param in the key behind its prefix
-    private void decodeKeyInto(ByteReader in, @Nullable Object[] row, boolean[] seen) {
+    private void decodeKeyInto(ByteReader in, @Nullable Object[] row, boolean @Nullable [] seen) {
         for (int i = 0; i < keyColumnsRead; i++) {
             int position = primaryPositions[i];
-            row[position] = KeyEncoding.decode(typeAt(position), in);
-            seen[position] = true;
+            Object value = KeyEncoding.decode(typeAt(position), in);
+            if (wanted[position]) {
+                row[position] = value;
+            }
+            if (seen != null) {
+                seen[position] = true;
+            }
         }
     }
 
-    private void decodeColumnsInto(ByteReader in, @Nullable Object[] row, boolean[] seen) {
-        while (in.remaining() > 0) {
+    /// Stops once it has found `count` wanted columns.
+    private void decodeColumnsInto(
+            ByteReader in, int count, @Nullable Object[] row, boolean @Nullable [] seen) {
+        for (int left = count; left > 0 && in.remaining() > 0; ) {
             int tag = in.getVarInt();
             int columnId = tag >>> 1;
             boolean isNull = (tag & 1) != 0;
             int position = columnId < positionById.length ? positionById[columnId] : -1;
-            ByteSlice bytes = isNull ? ByteSlice.EMPTY : in.getBytes();
-            if (position >= 0 && wanted[position]) {
-                row[position] = isNull ? null : ValueEncoding.decode(typeAt(position), bytes);
+            int length = isNull ? 0 : in.getCount();
+            if (position < 0 || !wanted[position]) {
+                in.skip(length);
+                continue;
+            }
+            ByteSlice bytes = in.getRaw(length);
+            row[position] = isNull ? null : ValueEncoding.decode(typeAt(position), bytes);
+            left -= storedInValue[position] ? 1 : 0;
+            if (seen != null) {
                 seen[position] = true;
             }
         }

@@ -47,7 +47,20 @@ public record IndexAccess(
 
     /// @param columns the constraints on each leading column; every column but the last has a discrete one
     /// @param byRowKey whether the only column is `ctid`, whose values are whole keys of the primary index
-    public record Span(IndexDescriptor index, List<List<Constraint>> columns, boolean byRowKey) {}
+    public record Span(IndexDescriptor index, List<List<Constraint>> columns, boolean byRowKey) {
+        /// Whether each column is only compared for equality with one operand.
+        public boolean isSingle() {
+            for (int i = 0; i < columns.size(); i++) {
+                List<Constraint> column = columns.get(i);
+                if (column.size() != 1
+                        || column.getFirst().comparison() != KeyComparison.EQUAL
+                        || column.getFirst().operands().size() != 1) {
+                    return false;
+                }
+            }
+            return !byRowKey;
+        }
+    }
 
     /// @param type of the operands, or of the array's elements
     public record Constraint(KeyComparison comparison, List<Scalar> operands, SqlType type) {}
@@ -83,6 +96,11 @@ public record IndexAccess(
 
     public boolean isPoint() {
         return kind == Kind.POINTS;
+    }
+
+    /// Whether it reads at most one key of a unique index.
+    public boolean isSingleLookup() {
+        return isPoint() && spans.size() == 1 && spans.getFirst().isSingle();
     }
 
     /// Those of the spans.

@@ -57,7 +57,7 @@ final class EntryRepair {
         InternalTransaction transaction = schemas.beginOptimistic();
         try {
             transaction.setLockTimeout(LOCK_TIMEOUT_MILLIS);
-            Map<ByteSlice, ByteSlice> stored = KeyReader.tryRead(transaction, batch);
+            List<@Nullable ByteSlice> stored = KeyReader.tryRead(transaction, batch);
             if (stored == null) {
                 batchRows = Math.max(1, batch.size() / 4);
                 return true;
@@ -65,8 +65,8 @@ final class EntryRepair {
             Map<ByteSlice, Wanted> wanted = new TreeMap<>();
             int taken = 0;
             while (taken < batch.size() && wanted.size() < BATCH_ENTRIES_MAX) {
-                ByteSlice key = batch.get(taken++);
-                addWanted(key, stored.get(key), wanted);
+                addWanted(batch.get(taken), stored.get(taken), wanted);
+                taken++;
             }
             writeMissing(transaction, wanted);
             transaction.commit(Timestamp.MAX);

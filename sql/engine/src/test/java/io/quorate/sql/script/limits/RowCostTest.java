@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The bytes that large statements allocate for each further row. The limits hold without the JIT's escape analysis.
 class RowCostTest {
@@ -70,6 +72,25 @@ class RowCostTest {
                                 + rows / 10
                                 + " GROUP BY 1, 2");
         assertThat(bytes / 40).isLessThan(20);
+    }
+
+    /// Decoding the array of a row takes more than 4,000 bytes.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT * FROM t WHERE g = 1 AND id <= %d AND k = 7",
+                "SELECT * FROM t WHERE g = 1 AND id <= %d ORDER BY k LIMIT 3",
+                "SELECT * FROM t WHERE k > 0 ORDER BY id DESC LIMIT 3 OFFSET %d"
+            })
+    void rowsThatAreLeftOutAreNotDecoded(String query) {
+        Statements.run(
+                session,
+                """
+                CREATE TABLE t (id int PRIMARY KEY, g int, wide int[], k int);
+                CREATE INDEX ON t (g, id);
+                INSERT INTO t SELECT i, 1, array_fill(1000, '{200}'), i FROM generate_series(1, 250) i
+                """);
+        assertThat(10 * bytesPerRow(rows -> query.formatted(rows / 10))).isLessThan(2_000);
     }
 
     private long bytesPerRow(IntFunction<String> statement) {

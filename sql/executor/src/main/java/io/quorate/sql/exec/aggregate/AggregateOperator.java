@@ -67,11 +67,15 @@ public final class AggregateOperator implements Operator {
         input.reuseRows();
         input.open();
         try {
-            for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
-                Cancellation.step();
-                Evaluator.all(groups, frame, row, values);
-                for (int set = 0; set < all.size(); set++) {
-                    all.get(set).add(values, row);
+            if (all.size() == 1 && readsNoColumn()) {
+                all.getFirst().addEmptyRows(input.skip(Long.MAX_VALUE));
+            } else {
+                for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
+                    Cancellation.step();
+                    Evaluator.all(groups, frame, row, values);
+                    for (int set = 0; set < all.size(); set++) {
+                        all.get(set).add(values, row);
+                    }
                 }
             }
         } finally {
@@ -79,6 +83,18 @@ public final class AggregateOperator implements Operator {
         }
         all.forEach(this::finish);
         batches = 1;
+    }
+
+    /// Whether only the number of rows matters, as for `count(*)`.
+    private boolean readsNoColumn() {
+        for (PlanNode.GroupedCall call : node.calls()) {
+            if (!call.arguments().isEmpty()
+                    || !call.orderKeys().isEmpty()
+                    || call.filter() != null) {
+                return false;
+            }
+        }
+        return groups.length == 0;
     }
 
     private void finish(GroupTable table) {

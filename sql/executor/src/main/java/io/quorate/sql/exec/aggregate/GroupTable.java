@@ -2,6 +2,7 @@ package io.quorate.sql.exec.aggregate;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.GroupingSets;
+import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
 import io.quorate.sql.exec.runtime.Groups;
@@ -47,7 +48,10 @@ final class GroupTable {
         this.set = set;
         this.level = level;
         this.files = files;
-        this.types = node.groups().stream().map(each -> each.expr().type()).toArray(SqlType[]::new);
+        this.types = new SqlType[node.groups().size()];
+        for (int i = 0; i < types.length; i++) {
+            types[i] = node.groups().get(i).expr().type();
+        }
         this.memory = frame.run().workspace().spillable();
         int count = node.calls().size();
         inputs = new CallInput[count];
@@ -78,6 +82,10 @@ final class GroupTable {
     }
 
     void add(@Nullable Object[] values, @Nullable Object[] row) {
+        if (set.isEmpty() && level == 0) {
+            addTo(0, row);
+            return;
+        }
         @Nullable Object[] own = ofSet(values);
         int hash = GroupKey.hash(types, own);
         int group = groups.find(hash, own);
@@ -90,6 +98,21 @@ final class GroupTable {
             }
             group = newGroup(hash, own);
         }
+        addTo(group, row);
+    }
+
+    /// For the only group, of aggregates without arguments.
+    void addEmptyRows(long count) {
+        for (int i = 0; i < inputs.length; i++) {
+            Accumulator accumulator = groups.accumulator(0, i);
+            for (long row = 0; row < count; row++) {
+                Cancellation.step();
+                add(accumulator, Evaluator.NO_ROW);
+            }
+        }
+    }
+
+    private void addTo(int group, @Nullable Object[] row) {
         for (int i = 0; i < inputs.length; i++) {
             CallInput call = inputs[i];
             if (!call.takes(row)) {

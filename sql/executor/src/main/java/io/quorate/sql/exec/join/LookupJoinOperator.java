@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -12,7 +13,7 @@ import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.scan.IndexReader;
 import io.quorate.sql.exec.scan.KeyRanges;
 import io.quorate.sql.exec.scan.KeyReader;
-import io.quorate.sql.exec.scan.TableScanOperator;
+import io.quorate.sql.exec.scan.RowDecoder;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
@@ -23,12 +24,12 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Looks rows of a table up by values of the left row. Left rows are taken in batches; where the
@@ -53,6 +54,7 @@ public final class LookupJoinOperator implements Operator {
     private final Frame frame;
     private final TableRows table;
     private final IndexReader reader;
+    private final RowDecoder decoder;
     private final boolean indexOnly;
     private final boolean batchesRanges;
     private final boolean dropsUnmatched;
@@ -60,8 +62,16 @@ public final class LookupJoinOperator implements Operator {
     private final RangeCache cache = new RangeCache();
     private @Nullable Lookup current;
     private boolean matched;
+
+    /// Whether a left row has had no result, so that more of them than `wantedRows` may be needed.
+    private boolean hasDropped;
+
     private boolean leftDone;
-    private int ranges = 8;
+
+    /// Whether results are only counted. The left row then stands for a pair.
+    private boolean isSkipping;
+
+    private int ranges = RANGES_MAX / 2;
     private int points = BATCH_ROWS;
 
     /// How many of the expected rows are still to come; 0 if unknown.
@@ -70,8 +80,18 @@ public final class LookupJoinOperator implements Operator {
     /// @param matches null where they come from the reader
     private record Lookup(@Nullable Object[] row, @Nullable Iterator<Match> matches) {}
 
-    /// @param decoded null for a long row, which is decoded when it is used
-    private record Match(KeyValue stored, @Nullable Object @Nullable [] decoded) {}
+    /// A row of the table, shared by the left rows of a batch that lead to it.
+    private static final class Match {
+        /// Null if there is no such row.
+        private @Nullable KeyValue stored;
+
+        /// Kept from the first use, unless the row is long or filtered.
+        private @Nullable Object @Nullable [] decoded;
+
+        Match(@Nullable KeyValue stored) {
+            this.stored = stored;
+        }
+    }
 
     public LookupJoinOperator(PlanNode.LookupJoin node, Frame frame) {
         this.node = node;
@@ -81,7 +101,17 @@ public final class LookupJoinOperator implements Operator {
         this.table = node.table();
         this.indexOnly = node.isIndexOnly();
         this.reader = new IndexReader(table, node.access(), indexOnly, frame);
-        this.batchesRanges = node.access().isPrefixLookup() && !node.access().reverse();
+        this.decoder =
+                new RowDecoder(
+                        table,
+                        indexOnly ? node.access().index() : null,
+                        node.withKey(),
+                        node.filter(),
+                        frame);
+        this.batchesRanges =
+                !node.access().isPoint()
+                        && node.access().isPrefixLookup()
+                        && !node.access().reverse();
     }
 
     @Override
@@ -95,6 +125,33 @@ public final class LookupJoinOperator implements Operator {
     @Override
     public void open() {
         left.open();
+    }
+
+    @Override
+    public void cutOff(int slot, Predicate<@Nullable Object> isWanted) {
+        if (isPure()) {
+            left.cutOff(slot, isWanted);
+        }
+    }
+
+    /// A LEFT join by a unique key has one result for each left row, so skipped rows need no lookup. An inner join needs it even
+    /// under a foreign key, which may be deferred or disabled.
+    @Override
+    public long skip(long rows) {
+        if (node.kind() == JoinKind.LEFT && node.access().isSingleLookup() && isPure()) {
+            long skipped = left.skip(rows);
+            wantedRows = (int) Math.max(0, wantedRows - skipped);
+            return skipped;
+        }
+        isSkipping = true;
+        long skipped = Operator.super.skip(rows);
+        isSkipping = false;
+        return skipped;
+    }
+
+    private boolean isPure() {
+        return Stream.concat(node.access().operands(), Stream.of(node.filter(), node.residual()))
+                .noneMatch(each -> each != null && Exprs.hasSideEffects(each.expr()));
     }
 
     @Override
@@ -129,17 +186,14 @@ public final class LookupJoinOperator implements Operator {
         matched |= both != null;
         if (both == null || node.kind() == JoinKind.SEMI || node.kind() == JoinKind.ANTI) {
             current = null;
+            hasDropped |= matched ? node.kind() == JoinKind.ANTI : dropsUnmatched;
         }
         return switch (node.kind()) {
             case INNER -> both;
             case LEFT ->
                     both != null || hadMatch
                             ? both
-                            : Arrays.copyOf(
-                                    row,
-                                    row.length
-                                            + table.table().columns().size()
-                                            + (node.withKey() ? 1 : 0));
+                            : Arrays.copyOf(row, row.length + decoder.width());
             case SEMI -> matched ? row : null;
             case ANTI -> matched ? null : row;
             case RIGHT, FULL ->
@@ -148,15 +202,29 @@ public final class LookupJoinOperator implements Operator {
     }
 
     private @Nullable Object @Nullable [] nextPair(Lookup lookup) {
-        for (@Nullable Object[] match = nextMatch(lookup);
-                match != null;
-                match = nextMatch(lookup)) {
+        boolean readsMatch =
+                node.residual() != null
+                        || !(isSkipping
+                                || node.kind() == JoinKind.SEMI
+                                || node.kind() == JoinKind.ANTI);
+        for (Match match = nextMatch(lookup); match != null; match = nextMatch(lookup)) {
+            KeyValue stored = match.stored;
+            if (stored == null) {
+                continue;
+            }
             IndexAccess.Recheck recheck = reader.recheck();
-            if ((recheck == null
-                            || frame.passes(
-                                    recheck.condition(), RowArrays.joined(lookup.row(), match)))
-                    && frame.passes(node.filter(), match)) {
-                @Nullable Object[] both = RowArrays.joined(lookup.row(), match);
+            if (recheck == null && !readsMatch) {
+                if (decoder.accepts(stored)) {
+                    return lookup.row();
+                }
+                continue;
+            }
+            @Nullable Object[] right =
+                    recheck == null
+                            ? decode(match, stored)
+                            : decoder.decode(stored, recheck, lookup.row());
+            if (right != null) {
+                @Nullable Object[] both = RowArrays.joined(lookup.row(), right);
                 if (frame.passes(node.residual(), both)) {
                     return both;
                 }
@@ -165,28 +233,29 @@ public final class LookupJoinOperator implements Operator {
         return null;
     }
 
-    private @Nullable Object @Nullable [] nextMatch(Lookup lookup) {
+    private @Nullable Match nextMatch(Lookup lookup) {
         Iterator<Match> matches = lookup.matches();
-        if (matches == null) {
-            KeyValue found = reader.next();
-            if (found == null) {
-                return null;
-            }
-            IndexAccess.Recheck recheck = reader.recheck();
-            return recheck == null
-                    ? decode(found)
-                    : TableScanOperator.decode(recheck.rows(), node.withKey(), found);
+        if (matches != null) {
+            return matches.hasNext() ? matches.next() : null;
         }
-        if (!matches.hasNext()) {
-            return null;
+        KeyValue found = reader.next();
+        return found == null ? null : new Match(found);
+    }
+
+    private @Nullable Object @Nullable [] decode(Match match, KeyValue stored) {
+        @Nullable Object[] row = match.decoded != null ? match.decoded : decoder.decode(stored);
+        if (node.filter() == null && stored.value().length() <= DECODED_BYTES_MAX) {
+            match.decoded = row;
         }
-        Match match = matches.next();
-        return match.decoded() != null ? match.decoded() : decode(match.stored());
+        return row;
     }
 
     private void fill() {
         List<@Nullable Object[]> batch = new ArrayList<>();
         int rowsMax = node.access().isPoint() ? points : batchesRanges ? ranges : 1;
+        if (wantedRows > 0 && !hasDropped) {
+            rowsMax = Math.min(rowsMax, wantedRows);
+        }
         points = Math.min(BATCH_ROWS, 2 * points);
         for (long bytes = 0; batch.size() < rowsMax && bytes < BATCH_BYTES_MAX; ) {
             @Nullable Object[] row = left.next();
@@ -249,7 +318,7 @@ public final class LookupJoinOperator implements Operator {
             if (cached == null) {
                 unread.add(range);
             } else {
-                rows.put(range.start(), cached.stream().map(this::match).toList());
+                rows.put(range.start(), matchesOf(cached));
             }
         }
         if (!unread.isEmpty()) {
@@ -261,105 +330,98 @@ public final class LookupJoinOperator implements Operator {
     private void read(List<KeyRange> unread, Map<ByteSlice, List<Match>> rows) {
         List<@Nullable List<KeyValue>> found =
                 frame.context().transaction().scanEach(unread, RANGE_ROWS);
-        List<KeyValue> all = new ArrayList<>();
-        found.forEach(some -> all.addAll(some == null ? List.of() : some));
-        Map<ByteSlice, Match> matches = matchesOf(all);
-        for (int i = 0; matches != null && i < unread.size(); i++) {
+        List<Match> all = new ArrayList<>();
+        found.forEach(some -> all.addAll(some == null ? List.of() : matchesOf(some)));
+        if (!fetchRows(all)) {
+            return;
+        }
+        int from = 0;
+        for (int i = 0; i < unread.size(); i++) {
             List<KeyValue> entries = found.get(i);
             if (entries != null) {
                 ByteSlice start = unread.get(i).start();
-                List<Match> own = pick(matches, entries.stream().map(KeyValue::key).toList());
+                List<Match> own = all.subList(from, from + entries.size());
+                from += entries.size();
                 rows.put(start, own);
                 if (!leftDone && !cache.isFull()) {
-                    cache.put(start, own.stream().map(Match::stored).toList());
+                    cache.put(start, storedOf(own));
                 }
             }
         }
     }
 
     private void joinByPoints(List<@Nullable Object[]> batch) {
-        List<List<ByteSlice>> keysOf = new ArrayList<>(batch.size());
-        Set<ByteSlice> wanted = new LinkedHashSet<>();
-        for (long bytes = 0; keysOf.size() < batch.size() && bytes < BATCH_BYTES_MAX; ) {
-            List<ByteSlice> keys =
-                    KeyRanges.points(table, node.access(), frame, batch.get(keysOf.size()));
-            keysOf.add(node.access().reverse() ? keys.reversed() : keys);
-            for (ByteSlice key : keys) {
-                wanted.add(key);
+        Map<ByteSlice, Match> byKey = HashMap.newHashMap(batch.size());
+        List<ByteSlice> wanted = new ArrayList<>(batch.size());
+        List<Match> matches = new ArrayList<>(batch.size());
+        for (long bytes = 0; pending.size() < batch.size() && bytes < BATCH_BYTES_MAX; ) {
+            @Nullable Object[] row = batch.get(pending.size());
+            List<ByteSlice> keys = KeyRanges.points(table, node.access(), frame, row);
+            List<Match> own = new ArrayList<>(keys.size());
+            for (ByteSlice key : node.access().reverse() ? keys.reversed() : keys) {
+                Match fresh = new Match(null);
+                Match earlier = byKey.putIfAbsent(key, fresh);
+                if (earlier == null) {
+                    wanted.add(key);
+                    matches.add(fresh);
+                }
+                own.add(earlier == null ? fresh : earlier);
                 bytes += key.length();
             }
+            pending.add(new Lookup(row, own.iterator()));
         }
-        Map<ByteSlice, Match> matches = lookUp(List.copyOf(wanted));
-        int joined = matches == null ? 0 : keysOf.size();
-        for (int i = 0; matches != null && i < joined; i++) {
-            pending.add(new Lookup(batch.get(i), pick(matches, keysOf.get(i)).iterator()));
+        if (!fetch(wanted, matches) || !fetchRows(matches)) {
+            pending.clear();
         }
-        if (joined < batch.size()) {
-            stream(batch.subList(joined, batch.size()));
+        if (pending.size() < batch.size()) {
+            stream(batch.subList(pending.size(), batch.size()));
             points = Math.max(1, batch.size() / 4);
         }
     }
 
-    /// As [#matchesOf], for entries that are not read yet.
-    private @Nullable Map<ByteSlice, Match> lookUp(List<ByteSlice> keys) {
-        Map<ByteSlice, ByteSlice> values = KeyReader.tryRead(frame.context().transaction(), keys);
-        if (values == null) {
-            return null;
-        }
-        List<KeyValue> entries = new ArrayList<>(values.size());
-        for (ByteSlice key : keys) {
-            ByteSlice value = values.get(key);
-            if (value != null) {
-                entries.add(new KeyValue(key, value));
-            }
-        }
-        return matchesOf(entries);
-    }
-
-    /// The rows behind entries of the index, by the entries' keys. Null if they are too large for one batch.
-    private @Nullable Map<ByteSlice, Match> matchesOf(List<KeyValue> entries) {
-        Map<ByteSlice, Match> matches = HashMap.newHashMap(entries.size());
+    /// Replaces the entries of a secondary index by their rows. False if those are too large for one batch.
+    private boolean fetchRows(List<Match> entries) {
         if (node.access().index().primary() || indexOnly) {
-            entries.forEach(entry -> matches.put(entry.key(), match(entry)));
-            return matches;
+            return true;
         }
         List<ByteSlice> rowKeys = new ArrayList<>(entries.size());
-        entries.forEach(entry ->
-                rowKeys.add(table.rowKeyOf(node.access().index(), entry.key(), entry.value())));
-        Map<ByteSlice, ByteSlice> values =
-                KeyReader.tryRead(frame.context().transaction(), rowKeys);
-        if (values == null) {
-            return null;
-        }
-        for (int i = 0; i < entries.size(); i++) {
-            ByteSlice value = values.get(rowKeys.get(i));
-            if (value != null) {
-                matches.put(entries.get(i).key(), match(new KeyValue(rowKeys.get(i), value)));
+        List<Match> present = new ArrayList<>(entries.size());
+        for (Match match : entries) {
+            KeyValue entry = match.stored;
+            if (entry != null) {
+                rowKeys.add(table.rowKeyOf(node.access().index(), entry.key(), entry.value()));
+                present.add(match);
             }
+        }
+        return fetch(rowKeys, present);
+    }
+
+    /// Reads each key into the match at its position. False if the values are too large for one batch.
+    private boolean fetch(List<ByteSlice> keys, List<Match> matches) {
+        List<@Nullable ByteSlice> values = KeyReader.tryRead(frame.context().transaction(), keys);
+        for (int i = 0; values != null && i < keys.size(); i++) {
+            ByteSlice value = values.get(i);
+            matches.get(i).stored = value == null ? null : new KeyValue(keys.get(i), value);
+        }
+        return values != null;
+    }
+
+    private static List<Match> matchesOf(List<KeyValue> stored) {
+        List<Match> matches = new ArrayList<>(stored.size());
+        for (KeyValue each : stored) {
+            matches.add(new Match(each));
         }
         return matches;
     }
 
-    private static List<Match> pick(Map<ByteSlice, Match> matches, List<ByteSlice> keys) {
-        List<Match> picked = new ArrayList<>(keys.size());
-        for (ByteSlice key : keys) {
-            Match match = matches.get(key);
-            if (match != null) {
-                picked.add(match);
+    private static List<KeyValue> storedOf(List<Match> matches) {
+        List<KeyValue> stored = new ArrayList<>(matches.size());
+        for (Match match : matches) {
+            if (match.stored != null) {
+                stored.add(match.stored);
             }
         }
-        return picked;
-    }
-
-    private Match match(KeyValue stored) {
-        return new Match(
-                stored, stored.value().length() <= DECODED_BYTES_MAX ? decode(stored) : null);
-    }
-
-    private @Nullable Object[] decode(KeyValue found) {
-        return indexOnly
-                ? table.decodeEntry(node.access().index(), found.key(), found.value())
-                : TableScanOperator.decode(table, node.withKey(), found);
+        return stored;
     }
 
     @Override

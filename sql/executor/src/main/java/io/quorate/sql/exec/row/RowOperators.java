@@ -14,6 +14,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.type.ValueSize;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The operators that handle each row by itself.
@@ -92,6 +93,31 @@ public final class RowOperators {
         @Override
         public void reuseRows() {
             reused = new Object[expressions.length];
+        }
+
+        @Override
+        public void cutOff(int slot, Predicate<@Nullable Object> isWanted) {
+            if (slot < expressions.length
+                    && node.expressions().get(slot).expr() instanceof Expr.ColumnRef column
+                    && computesNothing()) {
+                input.cutOff(column.slot(), isWanted);
+            }
+        }
+
+        @Override
+        public long skip(long rows) {
+            return computesNothing() ? input.skip(rows) : Operator.super.skip(rows);
+        }
+
+        /// Whether leaving out a row hides no error and no side effect.
+        private boolean computesNothing() {
+            for (Scalar each : node.expressions()) {
+                if (!(each.expr() instanceof Expr.ColumnRef
+                        || each.expr() instanceof Expr.Constant)) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         @Override
@@ -199,13 +225,11 @@ public final class RowOperators {
             if (toGive == 0) {
                 return null;
             }
-            for (; toSkip > 0; toSkip--) {
-                if (input.next() == null) {
-                    toGive = 0;
-                    return null;
-                }
-                Cancellation.step();
+            if (toSkip > 0 && input.skip(toSkip) < toSkip) {
+                toGive = 0;
+                return null;
             }
+            toSkip = 0;
             toGive--;
             return input.next();
         }

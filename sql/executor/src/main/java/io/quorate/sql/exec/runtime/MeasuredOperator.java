@@ -2,6 +2,7 @@ package io.quorate.sql.exec.runtime;
 
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Counts and times another operator for EXPLAIN ANALYZE.
@@ -59,6 +60,24 @@ public final class MeasuredOperator implements Operator {
             count.addRow();
         }
         return row;
+    }
+
+    @Override
+    public void cutOff(int slot, Predicate<@Nullable Object> isWanted) {
+        inner.cutOff(slot, isWanted);
+    }
+
+    @Override
+    public long skip(long rows) {
+        long start = meter.nowNanos();
+        long skipped = inner.skip(rows);
+        took(start);
+        gaveRow = true;
+        count.addNanosToFirstRow(nanos);
+        for (long i = 0; i < skipped; i++) {
+            count.addRow();
+        }
+        return skipped;
     }
 
     private void took(long start) {

@@ -17,32 +17,17 @@ public final class RowOrder implements SortOrder {
     private static final int NULL_LAST = 0xff;
 
     private final SortKey[] keys;
-    private final boolean hasKeys;
 
     public RowOrder(List<SortKey> keys) {
 
         this.keys = keys.toArray(SortKey[]::new);
-        hasKeys = keys.stream().allMatch(key -> KeyEncoding.isSimple(key.type()));
     }
 
     @Override
     public int compare(@Nullable Object[] left, @Nullable Object[] right) {
         Cancellation.step();
         for (SortKey key : keys) {
-            Object first = left[key.slot()];
-            Object second = right[key.slot()];
-            int order;
-            if (first == null || second == null) {
-                if (first == second) {
-                    continue;
-                }
-                order = (first == null) == key.nullsFirst() ? -1 : 1;
-            } else {
-                order = Datums.compare(key.type(), first, second);
-                if (key.descending()) {
-                    order = -order;
-                }
-            }
+            int order = compare(key, left[key.slot()], right[key.slot()]);
             if (order != 0) {
                 return order;
             }
@@ -50,9 +35,27 @@ public final class RowOrder implements SortOrder {
         return 0;
     }
 
+    /// Whether every row with this value of the first key sorts after the given row.
+    public boolean startsAfter(@Nullable Object value, @Nullable Object[] row) {
+        return compare(keys[0], value, row[keys[0].slot()]) > 0;
+    }
+
+    private static int compare(SortKey key, @Nullable Object first, @Nullable Object second) {
+        if (first == null || second == null) {
+            return first == second ? 0 : (first == null) == key.nullsFirst() ? -1 : 1;
+        }
+        int order = Datums.compare(key.type(), first, second);
+        return key.descending() ? -order : order;
+    }
+
     @Override
     public boolean hasKeys() {
-        return hasKeys;
+        for (SortKey key : keys) {
+            if (!KeyEncoding.isSimple(key.type())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

@@ -206,6 +206,17 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     }
 
     @Override
+    public @Nullable List<@Nullable ByteSlice> tryGetEach(List<ByteSlice> wanted, long bytesMax) {
+        return readOrNull(() -> transaction.tryGetEach(wanted, bytesMax));
+    }
+
+    @Override
+    public List<RowCursor> scanAll(
+            List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows) {
+        return read(() -> transaction.scanAll(ranges, reverse, expectedRows, frontRows));
+    }
+
+    @Override
     public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
         return read(() -> transaction.scan(range, reverse, expectedRows));
     }

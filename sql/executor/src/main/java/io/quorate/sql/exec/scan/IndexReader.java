@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.postings.PostingScan;
@@ -20,11 +21,10 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the rows that an index leads to, for one row of values at a time: single keys together,
-/// ranges one after the other, rows behind secondary entries in batches that grow.
+/// Reads the rows that an index leads to, for one row of values at a time: keys, ranges and the rows behind
+/// secondary entries, all in batches that grow.
 public final class IndexReader {
-    private static final int FIRST_BATCH_ROWS = 16;
-    private static final int FIRST_BATCH_POSTINGS = 128;
+    private static final int FIRST_BATCH_ROWS = 128;
     private static final int FIRST_BATCH_POINTS = 512;
     private static final int BATCH_ROWS_MAX = 2_048;
 
@@ -67,12 +67,7 @@ public final class IndexReader {
     /// @param expectedRows as in [io.quorate.sql.exec.runtime.Operator#expect]; 0 if unknown
     public void start(@Nullable Object[] row, int expectedRows) {
         close();
-        int usualRows =
-                switch (access.kind()) {
-                    case POINTS -> FIRST_BATCH_POINTS;
-                    case RANGES, UNION -> FIRST_BATCH_ROWS;
-                    case TERMS -> FIRST_BATCH_POSTINGS;
-                };
+        int usualRows = access.isPoint() ? FIRST_BATCH_POINTS : FIRST_BATCH_ROWS;
         batchRows = expectedRows == 0 ? usualRows : Math.min(expectedRows, usualRows);
         wantedRows = expectedRows;
         switch (access.kind()) {
@@ -126,6 +121,17 @@ public final class IndexReader {
             found = batch.next();
         }
         return found;
+    }
+
+    /// Passes over the first entries of ranges without fetching their rows, and returns their number.
+    long skipEntries(long count) {
+        RowCursor entries = Check.present(cursor, "ranges are read by a cursor");
+        long skipped = 0;
+        while (skipped < count && entries.next() != null) {
+            skipped++;
+        }
+        wantedRows = (int) Math.max(0, wantedRows - skipped);
+        return skipped;
     }
 
     private boolean needsRows() {

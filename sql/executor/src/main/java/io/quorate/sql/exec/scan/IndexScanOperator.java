@@ -7,28 +7,39 @@ import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rows an index leads to.
 public final class IndexScanOperator implements Operator {
     private final PlanNode.IndexScan node;
     private final Frame frame;
-    private final @Nullable Evaluator filter;
+    private final RowDecoder decoder;
     private int expectedRows;
     private final IndexReader reader;
-    private final boolean indexOnly;
 
     public IndexScanOperator(PlanNode.IndexScan node, Frame frame) {
         this.node = node;
         this.frame = frame;
-        this.filter = frame.optionalEvaluator(node.filter());
-        this.indexOnly = node.isIndexOnly();
+        boolean indexOnly = node.isIndexOnly();
+        this.decoder =
+                new RowDecoder(
+                        node.table(),
+                        indexOnly ? node.access().index() : null,
+                        node.withKey(),
+                        node.filter(),
+                        frame);
         this.reader = new IndexReader(node.table(), node.access(), indexOnly, frame);
     }
 
     @Override
     public void expect(int rows) {
         expectedRows = rows;
+    }
+
+    @Override
+    public void cutOff(int slot, Predicate<@Nullable Object> isWanted) {
+        decoder.cutOff(slot, isWanted);
     }
 
     @Override
@@ -47,20 +58,32 @@ public final class IndexScanOperator implements Operator {
             IndexAccess.Recheck recheck = reader.recheck();
             @Nullable Object[] row =
                     recheck == null
-                            ? decode(found)
-                            : TableScanOperator.decode(recheck.rows(), node.withKey(), found);
-            if ((recheck == null || frame.passes(recheck.condition(), row))
-                    && (filter == null || filter.holds(frame, row))) {
+                            ? decoder.decode(found)
+                            : decoder.decode(found, recheck, Evaluator.NO_ROW);
+            if (row != null) {
                 return row;
             }
         }
         return null;
     }
 
-    private @Nullable Object[] decode(KeyValue found) {
-        return indexOnly
-                ? node.table().decodeEntry(node.access().index(), found.key(), found.value())
-                : TableScanOperator.decode(node.table(), node.withKey(), found);
+    @Override
+    public long skip(long rows) {
+        if (node.access().recheck() != null) {
+            return Operator.super.skip(rows);
+        }
+        if (node.filter() == null && node.access().kind() == IndexAccess.Kind.RANGES) {
+            return reader.skipEntries(rows);
+        }
+        long skipped = 0;
+        while (skipped < rows) {
+            KeyValue found = reader.next();
+            if (found == null) {
+                break;
+            }
+            skipped += decoder.accepts(found) ? 1 : 0;
+        }
+        return skipped;
     }
 
     @Override

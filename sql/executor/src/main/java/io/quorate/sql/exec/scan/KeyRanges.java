@@ -57,6 +57,10 @@ public final class KeyRanges {
         if (!frame.admits(access.guard(), row)) {
             return List.of();
         }
+        if (access.isSingleLookup()) {
+            ByteSlice key = new KeyRanges(rows, access.spans().getFirst(), frame, row).onlyPrefix();
+            return key == null ? List.of() : List.of(key);
+        }
         List<ByteSlice> keys = new ArrayList<>(1);
         for (Span span : access.spans()) {
             KeyRanges ranges = new KeyRanges(rows, span, frame, row);
@@ -103,7 +107,32 @@ public final class KeyRanges {
         return Check.present(range.end(), "an index range has an end");
     }
 
+    /// For a span that [has one value for each column][Span#isSingle]. Null if no key can match.
+    private @Nullable ByteSlice onlyPrefix() {
+        @Nullable Object[] values = new Object[span.columns().size()];
+        boolean canMatch = true;
+        for (int column = 0; column < values.length; column++) {
+            Constraint constraint = span.columns().get(column).getFirst();
+            Object operand = frame.evaluate(constraint.operands().getFirst(), row);
+            values[column] = operand == null ? null : bracket(column, constraint, operand).equal();
+            canMatch &= values[column] != null;
+        }
+        if (!canMatch) {
+            return null;
+        }
+        ByteSlice prefix = rows.prefix(span.index(), values);
+        StatementMemory.need(KEY_BYTES + prefix.length());
+        return prefix;
+    }
+
     private void addTo(List<KeyRange> ranges) {
+        if (span.isSingle()) {
+            ByteSlice prefix = onlyPrefix();
+            if (prefix != null) {
+                ranges.add(KeyRange.prefix(prefix));
+            }
+            return;
+        }
         int last = span.columns().size() - 1;
         List<ByteSlice> prefixes = prefixes(Math.max(0, last));
         Allowed allowed = last < 0 ? new Allowed(null, KeyRange.ALL) : allowed(last);

@@ -4,8 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the values of keys in batches that are bounded in bytes. The width of rows is not known beforehand, so a batch
@@ -21,7 +21,7 @@ public final class KeyReader {
     private int position;
 
     /// The values of the keys before `batchEnd`.
-    private Map<ByteSlice, ByteSlice> batch = Map.of();
+    private List<@Nullable ByteSlice> batch = List.of();
 
     private int batchEnd;
 
@@ -36,7 +36,7 @@ public final class KeyReader {
     public void start(List<ByteSlice> wanted) {
         keys = wanted;
         position = 0;
-        batch = Map.of();
+        batch = List.of();
         batchEnd = 0;
     }
 
@@ -47,8 +47,8 @@ public final class KeyReader {
             if (position == batchEnd) {
                 fill();
             }
+            ByteSlice value = batch.get(position - (batchEnd - batch.size()));
             ByteSlice key = keys.get(position++);
-            ByteSlice value = batch.get(key);
             if (value != null) {
                 return new KeyValue(key, value);
             }
@@ -57,10 +57,10 @@ public final class KeyReader {
     }
 
     private void fill() {
-        batch = Map.of();
+        batch = List.of();
         while (true) {
             int count = Math.min(batchKeys, keys.size() - position);
-            Map<ByteSlice, ByteSlice> values =
+            List<@Nullable ByteSlice> values =
                     tryRead(transaction, keys.subList(position, position + count));
             if (values != null) {
                 batch = values;
@@ -74,20 +74,21 @@ public final class KeyReader {
         }
     }
 
-    /// The keys that have a value, with it. Null if there are several, and their values are too large for one batch.
-    public static @Nullable Map<ByteSlice, ByteSlice> tryRead(
+    /// The value of each key, or null. No list if there are several, and their values are too large for one batch.
+    public static @Nullable List<@Nullable ByteSlice> tryRead(
             InternalTransaction transaction, List<ByteSlice> keys) {
         if (keys.size() > 1) {
-            return transaction.tryGetAll(keys, BATCH_BYTES_MAX);
+            return transaction.tryGetEach(keys, BATCH_BYTES_MAX);
         }
-        ByteSlice value = keys.isEmpty() ? null : transaction.get(keys.getFirst());
-        return value == null ? Map.of() : Map.of(keys.getFirst(), value);
+        return keys.isEmpty()
+                ? List.of()
+                : Collections.<@Nullable ByteSlice>singletonList(transaction.get(keys.getFirst()));
     }
 
-    private static long bytesOf(Map<ByteSlice, ByteSlice> values) {
+    private static long bytesOf(List<@Nullable ByteSlice> values) {
         long bytes = 0;
-        for (ByteSlice value : values.values()) {
-            bytes += value.length();
+        for (ByteSlice value : values) {
+            bytes += value == null ? 0 : value.length();
         }
         return bytes;
     }

@@ -5,16 +5,29 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.internal.InternalTransaction;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Scans disjoint ranges one after the other, opening each only when it is reached.
+/// Scans disjoint ranges one after the other. It opens them in batches that grow, whose first rows take one request to each
+/// region.
 final class RangeCursor implements RowCursor {
+    private static final int BATCH_RANGES_MAX = 256;
+
+    /// How many rows of each range come with its batch.
+    private static final int FRONT_ROWS = 64;
+
+    /// Under a LIMIT, the first batch supposes so many rows in each range.
+    private static final int SUPPOSED_RANGE_ROWS = 16;
+
     private final InternalTransaction transaction;
-    private final Iterator<KeyRange> ranges;
+
     private final boolean reverse;
     private int expectedRows;
+    private int batchRanges;
+    private List<KeyRange> unopened;
+    private Iterator<RowCursor> opened = Collections.emptyIterator();
     private @Nullable RowCursor cursor;
 
     /// @param ranges ascending
@@ -25,7 +38,11 @@ final class RangeCursor implements RowCursor {
             boolean reverse,
             int expectedRows) {
         this.transaction = transaction;
-        this.ranges = (reverse ? ranges.reversed() : ranges).iterator();
+        this.unopened = ranges;
+        this.batchRanges =
+                expectedRows == 0
+                        ? BATCH_RANGES_MAX
+                        : Math.clamp(expectedRows / SUPPOSED_RANGE_ROWS, 1, BATCH_RANGES_MAX);
         this.reverse = reverse;
         this.expectedRows = expectedRows;
     }
@@ -39,16 +56,43 @@ final class RangeCursor implements RowCursor {
                 expectedRows = Math.max(0, expectedRows - 1);
                 return found;
             }
-            close();
-            if (!ranges.hasNext()) {
-                return null;
+            closeCurrent();
+            if (!opened.hasNext()) {
+                if (unopened.isEmpty()) {
+                    return null;
+                }
+                opened = openBatch().iterator();
             }
-            cursor = transaction.scan(ranges.next(), reverse, expectedRows);
+            cursor = opened.next();
         }
+    }
+
+    private List<RowCursor> openBatch() {
+        int size = unopened.size();
+        int count = Math.min(batchRanges, size);
+        List<KeyRange> batch =
+                reverse ? unopened.subList(size - count, size) : unopened.subList(0, count);
+        unopened = reverse ? unopened.subList(0, size - count) : unopened.subList(count, size);
+        batchRanges = Math.min(BATCH_RANGES_MAX, 2 * batchRanges);
+        if (count == 1) {
+            return List.of(transaction.scan(batch.getFirst(), reverse, expectedRows));
+        }
+        List<RowCursor> cursors =
+                transaction.scanAll(
+                        batch,
+                        reverse,
+                        expectedRows,
+                        expectedRows == 0 ? FRONT_ROWS : Math.min(expectedRows, FRONT_ROWS));
+        return reverse ? cursors.reversed() : cursors;
     }
 
     @Override
     public void close() {
+        closeCurrent();
+        opened.forEachRemaining(RowCursor::close);
+    }
+
+    private void closeCurrent() {
         if (cursor != null) {
             cursor.close();
             cursor = null;

@@ -12,6 +12,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction.RowCursor;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a table in the order of its keys.
@@ -19,7 +20,7 @@ public final class TableScanOperator implements Operator {
     private final PlanNode.TableScan node;
     private final KeyRange range;
     private final Frame frame;
-    private final @Nullable Evaluator filter;
+    private final RowDecoder decoder;
     private int expectedRows;
     private @Nullable RowCursor cursor;
 
@@ -32,7 +33,7 @@ public final class TableScanOperator implements Operator {
         this.node = node;
         this.range = range;
         this.frame = frame;
-        this.filter = frame.optionalEvaluator(node.filter());
+        this.decoder = new RowDecoder(node.table(), null, node.withKey(), node.filter(), frame);
     }
 
     public static KeyRange rangeOf(PlanNode.TableScan node) {
@@ -43,6 +44,11 @@ public final class TableScanOperator implements Operator {
     @Override
     public void expect(int rows) {
         expectedRows = rows;
+    }
+
+    @Override
+    public void cutOff(int slot, Predicate<@Nullable Object> isWanted) {
+        decoder.cutOff(slot, isWanted);
     }
 
     @Override
@@ -60,12 +66,26 @@ public final class TableScanOperator implements Operator {
         }
         for (KeyValue found = open.next(); found != null; found = open.next()) {
             Cancellation.step();
-            @Nullable Object[] row = decode(node.table(), node.withKey(), found);
-            if (filter == null || filter.holds(frame, row)) {
+            @Nullable Object[] row = decoder.decode(found);
+            if (row != null) {
                 return row;
             }
         }
         return null;
+    }
+
+    @Override
+    public long skip(long rows) {
+        long skipped = 0;
+        while (cursor != null && skipped < rows) {
+            Cancellation.step();
+            KeyValue found = cursor.next();
+            if (found == null) {
+                break;
+            }
+            skipped += decoder.accepts(found) ? 1 : 0;
+        }
+        return skipped;
     }
 
     /// The row of a table, followed by its key if asked for.

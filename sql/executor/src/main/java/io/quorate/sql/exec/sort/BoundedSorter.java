@@ -54,6 +54,11 @@ final class BoundedSorter implements AutoCloseable {
         return limit > Long.MAX_VALUE - offset ? Long.MAX_VALUE : offset + limit;
     }
 
+    /// Whether a row with this value of the first key can still be among the wanted ones.
+    boolean mayKeep(@Nullable Object value) {
+        return queue.size() < wanted || !rowOrder.startsAfter(value, queue.element().row());
+    }
+
     void add(@Nullable Object[] row) {
         Cancellation.step();
         if (sorter != null) {

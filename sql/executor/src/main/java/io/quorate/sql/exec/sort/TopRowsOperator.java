@@ -28,6 +28,11 @@ public final class TopRowsOperator implements Operator {
     public void open() {
         long offset = RowOperators.offset(node.offset(), frame);
         long wanted = BoundedSorter.wanted(RowOperators.limit(node.limit(), frame), offset);
+        if (!node.keys().isEmpty()) {
+            input.cutOff(
+                    node.keys().getFirst().slot(),
+                    value -> sorter == null || sorter.mayKeep(value));
+        }
         input.open();
         try {
             if (wanted > 0) {

@@ -1,10 +1,12 @@
 package io.quorate.tests.sim.locality;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.LinkQuality;
@@ -157,6 +159,15 @@ final class Shop implements AutoCloseable {
     /// The rows of a statement of the client.
     List<String> ask(String statement) {
         return ask(client, statement);
+    }
+
+    /// The error of a statement of the client, which must fail.
+    ErrorCode errorOf(String statement) {
+        return world.call(
+                client.env(),
+                () ->
+                        assertThrows(QuorateException.class, () -> client.sql().execute(statement))
+                                .code());
     }
 
     /// As [#ask], for a statement that waits while others [run elsewhere][#runElsewhere].

@@ -1,0 +1,140 @@
+package io.quorate.sql.exec.scan;
+
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.RowArrays;
+import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.row.TableRows;
+import java.util.BitSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes and filters the stored rows or index entries of a scan. Once a row has been rejected, it decodes the tested
+/// columns first, and the others only for rows that pass.
+public final class RowDecoder {
+    private final TableRows table;
+    private final @Nullable IndexDescriptor covering;
+    private final boolean withKey;
+    private final int width;
+    private final @Nullable Scalar condition;
+    private final @Nullable Evaluator filter;
+    private final Frame frame;
+    private int cutOffSlot;
+    private @Nullable Predicate<@Nullable Object> cutOff;
+
+    /// The columns that are decoded before the tests, and those after them.
+    private TableRows early;
+
+    private @Nullable TableRows late;
+    private boolean hasRejected;
+    private boolean isDivided;
+
+    /// @param covering the index whose entries are read in place of rows
+    /// @param withKey whether the row's key follows its columns
+    public RowDecoder(
+            TableRows table,
+            @Nullable IndexDescriptor covering,
+            boolean withKey,
+            @Nullable Scalar condition,
+            Frame frame) {
+        this.table = table;
+        this.covering = covering;
+        this.withKey = withKey;
+        this.condition = condition;
+        this.frame = frame;
+        width = table.table().columns().size() + (withKey ? 1 : 0);
+        filter = frame.optionalEvaluator(condition);
+        early = table;
+    }
+
+    public int width() {
+        return width;
+    }
+
+    /// See [io.quorate.sql.exec.runtime.Operator#cutOff].
+    void cutOff(int slot, Predicate<@Nullable Object> isWanted) {
+        if (slot < width) {
+            cutOffSlot = slot;
+            cutOff = isWanted;
+        }
+    }
+
+    /// Null for a row that is rejected.
+    public @Nullable Object @Nullable [] decode(KeyValue stored) {
+        if (hasRejected) {
+            divide();
+        }
+        @Nullable Object[] row = tested(stored);
+        if (row == null) {
+            hasRejected = true;
+        } else if (late != null) {
+            decodeInto(late, stored, row);
+        }
+        return row;
+    }
+
+    /// As [#decode], for a row that an inverted index has found and that must pass its recheck first.
+    public @Nullable Object @Nullable [] decode(
+            KeyValue stored, IndexAccess.Recheck recheck, @Nullable Object[] outer) {
+        @Nullable Object[] row = TableScanOperator.decode(recheck.rows(), withKey, stored);
+        return frame.passes(
+                                recheck.condition(),
+                                outer.length == 0 ? row : RowArrays.joined(outer, row))
+                        && passes(row)
+                ? row
+                : null;
+    }
+
+    /// Whether [#decode] would return a row.
+    public boolean accepts(KeyValue stored) {
+        if (filter == null && cutOff == null) {
+            return true;
+        }
+        divide();
+        return tested(stored) != null;
+    }
+
+    private @Nullable Object @Nullable [] tested(KeyValue stored) {
+        @Nullable Object[] row = new Object[width];
+        if (withKey) {
+            row[width - 1] = stored.key();
+        }
+        decodeInto(early, stored, row);
+        return passes(row) ? row : null;
+    }
+
+    private boolean passes(@Nullable Object[] row) {
+        return (filter == null || filter.holds(frame, row))
+                && (cutOff == null || cutOff.test(row[cutOffSlot]));
+    }
+
+    private void decodeInto(TableRows columns, KeyValue stored, @Nullable Object[] row) {
+        if (covering == null) {
+            columns.decodeInto(stored.key(), stored.value(), row);
+        } else {
+            columns.decodeEntryInto(covering, stored.key(), stored.value(), row);
+        }
+    }
+
+    private void divide() {
+        if (isDivided) {
+            return;
+        }
+        isDivided = true;
+        BitSet tested = condition == null ? new BitSet() : Exprs.slots(condition.expr());
+        if (cutOff != null) {
+            tested.set(cutOffSlot);
+        }
+        BitSet others = table.wantedPositions();
+        tested.and(others);
+        others.andNot(tested);
+        if (!others.isEmpty()) {
+            early = new TableRows(table.table(), tested);
+            late = new TableRows(table.table(), others);
+        }
+    }
+}
