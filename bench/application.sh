@@ -6,6 +6,7 @@
 #   bench/application.sh load     only loads the tables, into the servers at NODE_PORTS and PG_PORTS
 #   bench/application.sh print    prints statements of each kind, with literals
 #
+# PARTS lists what to measure, by default `statements`, which takes:
 #   KINDS                 names from bench/application/*.sql, by default all
 #   MODES                 literals (the simple protocol), jdbc (pgjdbc's prepared statements), by default both
 #   EARLY_SECONDS=45      the load that Quorate has had since its restart when the first measurement begins,
@@ -15,6 +16,11 @@
 #   SHRINK=1              divides the tables' sizes
 #   SEED=1                with LOAD=no, by default a new one
 #
+# The part `large` times the first GROUP BY after updates all over a table, and pg_dump of it:
+#   ROWS=10000000         a multiple of 100,000
+#   ROUNDS=3
+#
+# Both take:
 #   POSTGRES=yes          or no, for Quorate alone
 #   QUORATE=COMMAND       the build to measure
 #   NODE_PORTS="1 2 3"    uses these running Quorate nodes, in the order of their ids, without a restart, and
@@ -34,6 +40,11 @@ action=${1:-measure}
 postgres=${POSTGRES:-yes}
 load=${LOAD:-yes}
 running=${NODE_PORTS:-}
+parts=${PARTS:-statements}
+rows=${ROWS:-10000000}
+rounds=${ROUNDS:-3}
+for part in $parts; do [[ $part =~ ^(statements|large)$ ]] || refuse "PARTS takes statements and large"; done
+[[ $rows =~ ^[1-9][0-9]*00000$ && $rounds =~ ^[1-9][0-9]*$ ]] || refuse "ROWS is a multiple of 100000, and ROUNDS at least 1"
 [[ $# -le 1 && $action =~ ^(measure|load|print)$ ]] || refuse "the argument is load or print; the head of this file lists the variables"
 [[ $postgres =~ ^(yes|no)$ && $load =~ ^(yes|no)$ ]] || refuse "POSTGRES and LOAD are yes or no"
 if [[ $action = load || $action = measure && $load = no ]]; then
@@ -43,6 +54,7 @@ jdk=$(find_java javac) || refuse "a JDK 25 or later is needed; set JAVA_HOME"
 
 TOPOLOGY=three
 . bench/servers.sh
+. bench/application/large.sh
 version=$(sed -n 's|.*<pgjdbc.version>\(.*\)</pgjdbc.version>|\1|p' pom.xml)
 pgjdbc=${PGJDBC:-$HOME/.m2/repository/org/postgresql/postgresql/$version/postgresql-$version.jar}
 if [[ ! -r $pgjdbc && ! ${PGJDBC:-} ]]; then "$quorate" --version >/dev/null; fi # the first build fetches it
@@ -72,12 +84,17 @@ elif [ -z "${PG_PORTS:-}" ]; then
   export PG_PORTS=$pg_port
 fi
 
-if [ "$load" = yes ]; then
-  SECONDS=0
-  client load
-  echo "Loaded in $SECONDS s" >&2
-fi
-if [ "$action" = measure ]; then
+load_statements() { client load; }
+measure_statements() {
   if [ -z "$running" ]; then restart_quorate; fi
   client statements
-fi
+}
+
+for part in $parts; do
+  if [ "$load" = yes ]; then
+    SECONDS=0
+    "load_$part"
+    echo "Loaded in $SECONDS s" >&2
+  fi
+  if [ "$action" = measure ]; then "measure_$part"; fi
+done

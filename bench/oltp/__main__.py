@@ -85,26 +85,27 @@ def rounds(workload: str, names: list[str], is_fresh: bool, quorate: System,
     """The first of the named topologies has the first minute and the scenarios."""
     first = names[0]
 
-    def arranged(topology: str) -> System:
-        return topologies.arrange(topology, quorate, datasets.OF_WORKLOAD.get(workload))
+    def arranged(topology: str, system: System) -> System:
+        return topologies.arrange(topology, system, datasets.OF_WORKLOAD.get(workload)) if system.is_quorate else system
 
     if workload in SCENARIOS:
         scenario, count = SCENARIOS[workload]
         for n in range(count):
-            yield from ((first, system, scenario(system, n)) for system in (*others, arranged(first)))
+            yield from ((first, system, scenario(arranged(first, system), n)) for system in (*others, quorate))
         return
     if is_fresh:
-        yield first, quorate, first_minute(workload, arranged(first))
-    for topology in names:
-        yield topology, quorate, [Figure("warm-up s", warm_up(workload, arranged(topology)), "not compared")]
-    for system in others:
-        yield first, system, [Figure("warm-up s", warm_up(workload, system), "not compared")]
+        yield first, quorate, first_minute(workload, arranged(first, quorate))
+    for system in (quorate, *others):
+        for topology in names if system.is_quorate else [first]:
+            yield topology, system, [Figure("warm-up s", warm_up(workload, arranged(topology, system)), "not compared")]
     for _ in range(settings.ROUNDS):
-        for system in others:
-            figures = figures_of(RATES[workload](system, settings.SECONDS))
-            yield from ((topology, system, figures) for topology in names)
-        for topology in names:
-            yield topology, quorate, figures_of(RATES[workload](arranged(topology), settings.SECONDS))
+        for system in (*others, quorate):
+            if system.is_quorate:
+                for topology in names:
+                    yield topology, system, figures_of(RATES[workload](arranged(topology, system), settings.SECONDS))
+            else:
+                figures = figures_of(RATES[workload](system, settings.SECONDS))
+                yield from ((topology, system, figures) for topology in names)
 
 
 def first_minute(workload: str, system: System) -> list[Figure]:
