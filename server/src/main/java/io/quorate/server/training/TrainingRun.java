@@ -23,11 +23,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs typical first statements and then concurrent transactions on three nodes. It may run unattended on a shared
+/// Runs typical first statements, concurrent transactions and an application's statements on three nodes. It may run unattended on a shared
 /// machine, so the superuser has a random password and the cluster a random id.
 public final class TrainingRun {
     private static final Logger log = LoggerFactory.getLogger(TrainingRun.class);
     private static final int NODES = 3;
+
+    /// Rounds of `load.sql` for each round that a protocol makes of `application.sql`.
+    private static final int LOAD_ROUNDS_PER_APPLICATION_ROUND = 20;
 
     /// On a busy machine the nodes can lose their leaders. More failed rounds than this end the run.
     private static final int FAILURES_MAX = 100;
@@ -73,8 +76,10 @@ public final class TrainingRun {
                 runScript(connection, "first-statements.sql");
                 readMetadata(connection.getMetaData());
                 runScript(connection, "load-tables.sql");
+                runScript(connection, "application-tables.sql");
             }
             runLoad(ports, rounds);
+            runApplication(ports, Math.ceilDiv(rounds, LOAD_ROUNDS_PER_APPLICATION_ROUND));
         }
     }
 
@@ -84,7 +89,7 @@ public final class TrainingRun {
         List<Callable<Integer>> clients = new ArrayList<>();
         for (Protocol protocol : PROTOCOLS) {
             int port = ports.get(clients.size() % NODES);
-            clients.add(() -> runClient(port, protocol, roundsLeft));
+            clients.add(() -> runClient(port, protocol, "load.sql", roundsLeft));
         }
         int completed = 0;
         try (ExecutorService threads = Executors.newFixedThreadPool(clients.size())) {
@@ -95,14 +100,26 @@ public final class TrainingRun {
         log.info("training ended rounds={} failures={}", completed, failures.get());
     }
 
+    /// Runs the rounds in each protocol. A few suffice, since the cache records classes, not profiles.
+    private void runApplication(List<Integer> ports, int rounds) throws SQLException {
+        int client = 0;
+        for (Protocol protocol : PROTOCOLS.stream().distinct().toList()) {
+            runClient(
+                    ports.get(client++ % NODES),
+                    protocol,
+                    "application.sql",
+                    new AtomicInteger(rounds));
+        }
+    }
+
     /// Returns the number of rounds that it completed.
-    private int runClient(int port, Protocol protocol, AtomicInteger roundsLeft)
+    private int runClient(int port, Protocol protocol, String script, AtomicInteger roundsLeft)
             throws SQLException {
         int completed = 0;
         while (roundsLeft.get() > 0) {
             try (Connection connection = connect(port, protocol.urlOptions())) {
                 LoadClient client =
-                        new LoadClient(connection, protocol.isTyped(), System.nanoTime());
+                        new LoadClient(connection, script, protocol.isTyped(), System.nanoTime());
                 for (; roundsLeft.getAndDecrement() > 0; completed++) {
                     client.runRound();
                 }
