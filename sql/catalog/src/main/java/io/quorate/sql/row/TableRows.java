@@ -349,6 +349,16 @@ public final class TableRows {
         return index.offers(Capability.RETURN_COLUMNS);
     }
 
+    /// Whether an entry of the index tells the values of these columns.
+    public boolean areInEntry(IndexDescriptor index, BitSet positions) {
+        for (int at = positions.nextSetBit(0); at >= 0; at = positions.nextSetBit(at + 1)) {
+            if (!isInEntry(index, at)) {
+                return false;
+            }
+        }
+        return index.offers(Capability.RETURN_COLUMNS);
+    }
+
     private boolean isInEntry(IndexDescriptor index, int position) {
         int columnId = table.columns().get(position).id();
         boolean inKey =

@@ -101,10 +101,9 @@ final class Operators implements OperatorFactory {
             case PlanNode.BatchKeys _ -> new BatchedJoinOperator.KeysOperator(frame);
             case PlanNode.LateralJoin join -> new LateralJoinOperator(join, frame);
             case PlanNode.Aggregate aggregate ->
-                    new AggregateOperator(create(aggregate.input(), frame), aggregate, frame);
+                    new AggregateOperator(inputOf(aggregate, frame), aggregate, frame);
             case PlanNode.StreamAggregate stream ->
-                    new StreamAggregateOperator(
-                            create(stream.input(), frame), stream.aggregate(), frame);
+                    new StreamAggregateOperator(inputOf(stream, frame), stream.aggregate(), frame);
             case PlanNode.Materialize materialize -> new MaterializeOperator(materialize, frame);
             case PlanNode.Gather gather -> new GatherOperator(gather, frame);
             case PlanNode.FinalAggregate aggregate -> new FinalAggregateOperator(aggregate, frame);

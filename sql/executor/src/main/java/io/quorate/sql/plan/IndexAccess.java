@@ -119,12 +119,13 @@ public record IndexAccess(
                 .collect(Collectors.joining(", "));
     }
 
-    /// Whether the ranges for any two sets of operands are the same or disjoint.
-    public boolean isPrefixLookup() {
-        return search == null
-                && spans.size() == 1
-                && spans.getFirst().columns().stream()
-                        .allMatch(column ->
-                                column.stream().anyMatch(each -> each.comparison().isDiscrete()));
+    /// Whether it reads ranges below given values of the index's first column. Those of two outer rows seldom overlap.
+    public boolean hasDiscretePrefix() {
+        if (kind != Kind.RANGES || spans.size() != 1) {
+            return false;
+        }
+        List<List<Constraint>> columns = spans.getFirst().columns();
+        return columns.size() != 1
+                || columns.getFirst().stream().anyMatch(each -> each.comparison().isDiscrete());
     }
 }

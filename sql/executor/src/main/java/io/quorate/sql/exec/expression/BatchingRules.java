@@ -81,6 +81,13 @@ final class BatchingRules {
         if (node instanceof PlanNode.Filter filter) {
             return isInputPure && isCorrelated(List.of(filter.condition()));
         }
+        if (node instanceof PlanNode.Aggregate aggregate) {
+            return isInputPure
+                    && aggregate.calls().stream().anyMatch(call -> isCorrelated(call.arguments()));
+        }
+        if (node instanceof PlanNode.StreamAggregate stream) {
+            return looksAhead(stream.aggregate(), isInputPure);
+        }
         if (node instanceof PlanNode.LateralJoin join) {
             return isInputPure
                     && join.arguments().stream().allMatch(each -> isRepeatable(each.expr()));

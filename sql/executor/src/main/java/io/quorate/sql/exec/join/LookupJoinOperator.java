@@ -18,6 +18,8 @@ import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.ValueSize;
+import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +28,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -108,10 +110,7 @@ public final class LookupJoinOperator implements Operator {
                         node.withKey(),
                         node.filter(),
                         frame);
-        this.batchesRanges =
-                !node.access().isPoint()
-                        && node.access().isPrefixLookup()
-                        && !node.access().reverse();
+        this.batchesRanges = node.access().hasDiscretePrefix() && !node.access().reverse();
     }
 
     @Override
@@ -167,8 +166,7 @@ public final class LookupJoinOperator implements Operator {
                 current = pending.remove();
                 matched = false;
                 if (current.matches() == null) {
-                    boolean needsOne = node.kind() == JoinKind.SEMI || node.kind() == JoinKind.ANTI;
-                    reader.start(current.row(), needsOne ? 1 : wantedRows);
+                    reader.start(current.row(), testsExistence() ? 1 : wantedRows);
                 }
             } else if (leftDone) {
                 return null;
@@ -184,7 +182,7 @@ public final class LookupJoinOperator implements Operator {
         @Nullable Object[] both = nextPair(lookup);
         boolean hadMatch = matched;
         matched |= both != null;
-        if (both == null || node.kind() == JoinKind.SEMI || node.kind() == JoinKind.ANTI) {
+        if (both == null || testsExistence()) {
             current = null;
             hasDropped |= matched ? node.kind() == JoinKind.ANTI : dropsUnmatched;
         }
@@ -202,11 +200,7 @@ public final class LookupJoinOperator implements Operator {
     }
 
     private @Nullable Object @Nullable [] nextPair(Lookup lookup) {
-        boolean readsMatch =
-                node.residual() != null
-                        || !(isSkipping
-                                || node.kind() == JoinKind.SEMI
-                                || node.kind() == JoinKind.ANTI);
+        boolean readsMatch = node.residual() != null || !(isSkipping || testsExistence());
         for (Match match = nextMatch(lookup); match != null; match = nextMatch(lookup)) {
             KeyValue stored = match.stored;
             if (stored == null) {
@@ -288,20 +282,20 @@ public final class LookupJoinOperator implements Operator {
 
     private void joinByRanges(List<@Nullable Object[]> batch) {
         List<List<KeyRange>> rangesOf = new ArrayList<>(batch.size());
-        SortedMap<ByteSlice, KeyRange> wanted = new TreeMap<>();
+        NavigableMap<ByteSlice, KeyRange> wanted = new TreeMap<>();
         for (@Nullable Object[] row : batch) {
             List<KeyRange> own =
                     KeyRanges.ranges(table, node.access(), node.access().index(), frame, row);
             rangesOf.add(own);
-            own.forEach(range -> wanted.put(range.start(), range));
+            own.forEach(range -> KeyRanges.addIfDisjoint(range, wanted));
         }
-        Map<ByteSlice, List<Match>> rows = cachedOrRead(wanted.values());
+        Map<KeyRange, List<Match>> rows = cachedOrRead(wanted.values());
         ranges = rows.isEmpty() ? Math.max(1, ranges / 4) : Math.min(RANGES_MAX, 2 * ranges);
         for (int i = 0; i < batch.size(); i++) {
             List<Match> matches = new ArrayList<>();
             boolean areFew = true;
             for (KeyRange range : rangesOf.get(i)) {
-                List<Match> some = rows.get(range.start());
+                List<Match> some = rows.get(range);
                 areFew &= some != null;
                 matches.addAll(some == null ? List.of() : some);
             }
@@ -309,16 +303,16 @@ public final class LookupJoinOperator implements Operator {
         }
     }
 
-    /// The rows of the table by the beginnings of the ranges that lead to them; nothing for a range of many or wide rows.
-    private Map<ByteSlice, List<Match>> cachedOrRead(Collection<KeyRange> wanted) {
-        Map<ByteSlice, List<Match>> rows = new HashMap<>();
+    /// The rows of the table by the ranges that lead to them; nothing for a range of many or wide rows.
+    private Map<KeyRange, List<Match>> cachedOrRead(Collection<KeyRange> wanted) {
+        Map<KeyRange, List<Match>> rows = new HashMap<>();
         List<KeyRange> unread = new ArrayList<>(wanted.size());
         for (KeyRange range : wanted) {
-            List<KeyValue> cached = cache.get(range.start());
+            List<KeyValue> cached = cache.get(range);
             if (cached == null) {
                 unread.add(range);
             } else {
-                rows.put(range.start(), matchesOf(cached));
+                rows.put(range, matchesOf(cached));
             }
         }
         if (!unread.isEmpty()) {
@@ -327,9 +321,8 @@ public final class LookupJoinOperator implements Operator {
         return rows;
     }
 
-    private void read(List<KeyRange> unread, Map<ByteSlice, List<Match>> rows) {
-        List<@Nullable List<KeyValue>> found =
-                frame.context().transaction().scanEach(unread, RANGE_ROWS);
+    private void read(List<KeyRange> unread, Map<KeyRange, List<Match>> rows) {
+        List<@Nullable List<KeyValue>> found = entriesOf(unread);
         List<Match> all = new ArrayList<>();
         found.forEach(some -> all.addAll(some == null ? List.of() : matchesOf(some)));
         if (!fetchRows(all)) {
@@ -339,15 +332,41 @@ public final class LookupJoinOperator implements Operator {
         for (int i = 0; i < unread.size(); i++) {
             List<KeyValue> entries = found.get(i);
             if (entries != null) {
-                ByteSlice start = unread.get(i).start();
+
                 List<Match> own = all.subList(from, from + entries.size());
                 from += entries.size();
-                rows.put(start, own);
+                rows.put(unread.get(i), own);
                 if (!leftDone && !cache.isFull()) {
-                    cache.put(start, storedOf(own));
+                    cache.put(unread.get(i), storedOf(own));
                 }
             }
         }
+    }
+
+    /// The entries that the join needs of each range; null where they are too many.
+    private List<@Nullable List<KeyValue>> entriesOf(List<KeyRange> unread) {
+        InternalTransaction transaction = frame.context().transaction();
+        if (!testsExistence() || node.filter() != null || node.residual() != null) {
+            return transaction.scanEach(unread, RANGE_ROWS);
+        }
+        List<@Nullable List<KeyValue>> firsts = new ArrayList<>(unread.size());
+        long bytes = 0;
+        for (RowCursor cursor : transaction.scanAll(unread, false, 1, 1)) {
+            try (cursor) {
+                if (bytes > KeyReader.BATCH_BYTES_MAX) {
+                    firsts.add(null);
+                    continue;
+                }
+                KeyValue first = cursor.next();
+                firsts.add(first == null ? List.of() : List.of(first));
+                bytes += first == null ? 0 : first.key().length() + first.value().length();
+            }
+        }
+        return firsts;
+    }
+
+    private boolean testsExistence() {
+        return node.kind() == JoinKind.SEMI || node.kind() == JoinKind.ANTI;
     }
 
     private void joinByPoints(List<@Nullable Object[]> batch) {

@@ -1,6 +1,6 @@
 package io.quorate.sql.exec.join;
 
-import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import java.util.HashMap;
 import java.util.List;
@@ -15,29 +15,29 @@ final class RangeCache {
     /// What a range or row takes besides its bytes.
     private static final int ENTRY_BYTES = 128;
 
-    private final Map<ByteSlice, List<KeyValue>> byStart = new HashMap<>();
+    private final Map<KeyRange, List<KeyValue>> byRange = new HashMap<>();
     private long bytes;
 
-    @Nullable List<KeyValue> get(ByteSlice start) {
-        return byStart.get(start);
+    @Nullable List<KeyValue> get(KeyRange range) {
+        return byRange.get(range);
     }
 
     boolean isFull() {
         return bytes >= BYTES_MAX;
     }
 
-    void put(ByteSlice start, List<KeyValue> rows) {
-        bytes += ENTRY_BYTES + start.length();
+    void put(KeyRange range, List<KeyValue> rows) {
+        bytes += ENTRY_BYTES + 2L * range.start().length();
         for (KeyValue row : rows) {
             bytes += ENTRY_BYTES + row.key().length() + row.value().length();
         }
         if (!isFull()) {
-            byStart.put(start, rows);
+            byRange.put(range, rows);
         }
     }
 
     void clear() {
-        byStart.clear();
+        byRange.clear();
         bytes = 0;
     }
 }

@@ -19,6 +19,7 @@ import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rows that an index leads to, for one row of values at a time: keys, ranges and the rows behind
@@ -48,10 +49,14 @@ public final class IndexReader {
     private ByteSlice rowPrefix = ByteSlice.EMPTY;
 
     private @Nullable RowCursor cursor;
+    private @Nullable Predicate<KeyValue> entryTest;
     private int batchRows = FIRST_BATCH_ROWS;
 
     /// How many of the expected rows are still to be fetched.
     private int wantedRows;
+
+    /// How many more entries may fail their test before a batch ends early, so that its rows need not wait for a long search.
+    private int rejectionsLeft;
 
     public IndexReader(TableRows rows, IndexAccess access, boolean entriesOnly, Frame frame) {
         this.rows = rows;
@@ -134,15 +139,21 @@ public final class IndexReader {
         return skipped;
     }
 
-    private boolean needsRows() {
+    /// Leaves out the rows of ranges whose entries fail a test; null for no test.
+    void fetchOnly(@Nullable Predicate<KeyValue> test) {
+        entryTest = test;
+    }
+
+    boolean needsRows() {
         return !access.index().primary() && !entriesOnly;
     }
 
     private boolean fill() {
         int count = wantedRows > 0 ? Math.min(wantedRows, batchRows) : batchRows;
         List<ByteSlice> keys = new ArrayList<>();
+        rejectionsLeft = batchRows;
         for (long bytes = 0; keys.size() < count && bytes < BATCH_BYTES_MAX; ) {
-            ByteSlice key = nextKey();
+            ByteSlice key = nextKey(keys.isEmpty());
             if (key == null) {
                 break;
             }
@@ -152,7 +163,7 @@ public final class IndexReader {
         if (keys.isEmpty()) {
             return false;
         }
-        wantedRows = Math.max(0, wantedRows - count);
+        wantedRows = Math.max(0, wantedRows - keys.size());
         batchRows = Math.min(2 * batchRows, BATCH_ROWS_MAX);
         batch.start(keys);
         if (access.isPoint() && needsRows()) {
@@ -165,7 +176,7 @@ public final class IndexReader {
         return true;
     }
 
-    private @Nullable ByteSlice nextKey() {
+    private @Nullable ByteSlice nextKey(boolean isFirstOfBatch) {
         if (union != null) {
             return union.next();
         }
@@ -176,6 +187,12 @@ public final class IndexReader {
             return points.hasNext() ? points.next() : null;
         }
         KeyValue entry = cursor.next();
+        while (entry != null && entryTest != null && !entryTest.test(entry)) {
+            if (!isFirstOfBatch && --rejectionsLeft <= 0) {
+                return null;
+            }
+            entry = cursor.next();
+        }
         return entry == null ? null : rows.rowKeyOf(access.index(), entry.key(), entry.value());
     }
 

@@ -49,6 +49,9 @@ public final class IndexScanOperator implements Operator {
             series.stateOf(node, () -> new ScanPrefetcher(node, expectedRows > 0))
                     .beforeScan(frame, series, expectedRows);
         }
+        if (node.access().kind() == IndexAccess.Kind.RANGES && reader.needsRows()) {
+            reader.fetchOnly(decoder.entryTest(node.access().index()));
+        }
         reader.start(Evaluator.NO_ROW, expectedRows);
     }
 

@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -89,6 +91,17 @@ public final class KeyRanges {
         ranges.sort(Comparator.comparing(KeyRange::start));
         // The ranges of one span are disjoint, and a lookup join needs them apart.
         return access.spans().size() == 1 ? ranges : merged(ranges);
+    }
+
+    /// Adds a range to disjoint ones, which are kept by their starts, unless it is empty or overlaps one of them.
+    public static boolean addIfDisjoint(KeyRange range, NavigableMap<ByteSlice, KeyRange> ranges) {
+        Map.Entry<ByteSlice, KeyRange> below = ranges.lowerEntry(endOf(range));
+        if (range.isEmpty()
+                || (below != null && endOf(below.getValue()).compareTo(range.start()) > 0)) {
+            return false;
+        }
+        ranges.put(range.start(), range);
+        return true;
     }
 
     private static List<KeyRange> merged(List<KeyRange> sorted) {

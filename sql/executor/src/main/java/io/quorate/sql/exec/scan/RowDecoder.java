@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.scan;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.part.IndexDescriptor;
@@ -98,6 +99,39 @@ public final class RowDecoder {
         return tested(stored) != null;
     }
 
+    /// Rejects entries of a secondary index whose rows [#decode] would reject. Null unless the entries hold all tested columns
+    /// and the filter may run twice.
+    @Nullable Predicate<KeyValue> entryTest(IndexDescriptor index) {
+        BitSet tested = testedSlots();
+        if (tested.isEmpty()
+                || tested.length() > table.table().columns().size()
+                || !table.areInEntry(index, tested)
+                || (condition != null
+                        && (Exprs.isVolatile(condition.expr())
+                                || Exprs.containsSubquery(condition.expr())
+                                || Exprs.callsRoutine(condition.expr())))) {
+            return null;
+        }
+        TableRows columns = new TableRows(table.table(), tested);
+        return entry -> {
+            @Nullable Object[] row = columns.decodeEntry(index, entry.key(), entry.value());
+            try {
+                return passes(row);
+            } catch (QuorateException _) {
+                // It is raised again if the scan gets as far as this row.
+                return true;
+            }
+        };
+    }
+
+    private BitSet testedSlots() {
+        BitSet slots = condition == null ? new BitSet() : Exprs.slots(condition.expr());
+        if (cutOff != null) {
+            slots.set(cutOffSlot);
+        }
+        return slots;
+    }
+
     private @Nullable Object @Nullable [] tested(KeyValue stored) {
         @Nullable Object[] row = new Object[width];
         if (withKey) {
@@ -125,10 +159,7 @@ public final class RowDecoder {
             return;
         }
         isDivided = true;
-        BitSet tested = condition == null ? new BitSet() : Exprs.slots(condition.expr());
-        if (cutOff != null) {
-            tested.set(cutOffSlot);
-        }
+        BitSet tested = testedSlots();
         BitSet others = table.wantedPositions();
         tested.and(others);
         others.andNot(tested);

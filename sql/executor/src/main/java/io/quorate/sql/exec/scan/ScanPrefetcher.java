@@ -143,12 +143,7 @@ final class ScanPrefetcher {
             if (isFull(wanted, bytes)) {
                 break;
             }
-            Map.Entry<ByteSlice, KeyRange> below = wanted.floorEntry(range.start());
-            ByteSlice above = wanted.higherKey(range.start());
-            if (!range.isEmpty()
-                    && (below == null || !below.getValue().contains(range.start()))
-                    && (above == null || !range.contains(above))) {
-                wanted.put(range.start(), range);
+            if (KeyRanges.addIfDisjoint(range, wanted)) {
                 bytes += range.start().length();
             }
         }

@@ -7,6 +7,7 @@ import io.quorate.tests.sim.locality.Shop.Placement;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +57,11 @@ class BatchedReadsTest {
             SELECT * FROM child c LEFT JOIN parent p ON p.id = c.parent AND p.name <> 'p114' WHERE c.id >= 300 ORDER BY c.id LIMIT 9 OFFSET 40
             SELECT p.id FROM parent p LEFT JOIN child c ON c.parent = p.id WHERE p.id >= 99 ORDER BY p.id LIMIT 9 OFFSET 8
             SELECT * FROM child c JOIN parent p ON p.id = c.score WHERE c.parent = 1 ORDER BY p.name, c.id LIMIT 5
+            SELECT * FROM child WHERE parent IN (1, 2) AND id % 9 = 1 ORDER BY parent, at, id LIMIT 20 OFFSET 2
+            SELECT p.id, c.id FROM child p JOIN child c ON c.parent = p.parent AND c.at < p.at WHERE p.id BETWEEN 298 AND 310 ORDER BY 1, 2
+            SELECT id FROM parent p WHERE id BETWEEN 98 AND 108 AND NOT EXISTS (SELECT FROM child WHERE parent = p.id AND at > 6) ORDER BY id
+            SELECT id FROM parent p WHERE id < 5 AND EXISTS (SELECT FROM child WHERE parent = p.id AND score = 90) ORDER BY id
+            SELECT sum((SELECT max(score) FROM child WHERE parent = p.id)) FROM parent p WHERE id BETWEEN 98 AND 108
             SELECT a, b, length(body) FROM wide WHERE a IN (0, 1, 2, 3, 4) ORDER BY a, b
             SELECT * FROM wide WHERE a IN (6, 7) AND b % 3 > 0 ORDER BY a, b
             """;
@@ -118,11 +124,33 @@ class BatchedReadsTest {
                     """
                     90  | SELECT * FROM child WHERE parent = 1 ORDER BY at LIMIT 5 OFFSET 80
                     95  | SELECT * FROM child c LEFT JOIN parent p ON p.id = c.score WHERE c.parent = 1 ORDER BY at LIMIT 5 OFFSET 80
+                    110 | SELECT * FROM child WHERE parent = 1 AND id % 30 = 1
+                    6   | SELECT * FROM parent p WHERE id < 3 AND EXISTS (SELECT FROM child WHERE parent = p.id)
                     10  | SELECT * FROM child WHERE parent IN (0, 1, 2) ORDER BY parent, at LIMIT 5
                     300 | SELECT * FROM wide WHERE a >= 0 ORDER BY a, b LIMIT 300
                     """)
     void aPageReadsOnlyTheKeysItNeeds(long keys, String query) {
         assertThat(counted("Keys Read", query)).isLessThanOrEqualTo(keys);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT * FROM parent p WHERE id BETWEEN 200 AND 220 AND EXISTS (SELECT FROM child WHERE parent = p.id AND at > 3)",
+                "SELECT json_agg((SELECT json_agg(body) FROM child WHERE parent = p.id)) FROM parent p WHERE id BETWEEN 200 AND 220"
+            })
+    void theLookupsOfSeveralRowsShareARequest(String query) {
+        assertThat(counted("Round Trips", query)).isLessThanOrEqualTo(5);
+    }
+
+    /// The entries of parent 0 begin with the ids 0, 33 and 66.
+    @Test
+    void aFilterOnEntriesFailsOnlyForRowsThatAreReached() {
+        String query =
+                "SELECT body FROM child WHERE parent = 0 AND 99 / (66 - id) > 0 ORDER BY at, id";
+        assertThat(shop.errorOf(query)).isEqualTo(ErrorCode.DIVISION_BY_ZERO);
+        assertThat(shop.ask("WITH c AS MATERIALIZED (" + query + ") SELECT * FROM c LIMIT 2"))
+                .containsExactly("c0", "c33");
     }
 
     /// The new row lies in an empty range, in the first rows of a long one, and behind them.
