@@ -168,6 +168,12 @@ public final class ByteSlice implements Comparable<ByteSlice> {
                 other.offset + other.length);
     }
 
+    /// As [#compareTo], with part of an array.
+    public int compareToRange(byte[] other, int otherOffset, int otherLength) {
+        return Arrays.compareUnsigned(
+                array, offset, offset + length, other, otherOffset, otherOffset + otherLength);
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ByteSlice that

@@ -17,33 +17,28 @@ final class BootClock {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    private final MethodHandle clockGettime;
-    private final int clock;
+    /// A constant, so that the JIT compiler inlines the call.
+    private static final MethodHandle CLOCK_GETTIME = link();
 
-    private BootClock(MethodHandle clockGettime, int clock) {
-        this.clockGettime = clockGettime;
-        this.clock = clock;
-    }
+    private final int clock =
+            System.getProperty("os.name").startsWith("Mac") ? MACOS_MONOTONIC : LINUX_BOOTTIME;
 
     /// Needs native access, which the launcher grants, as RocksDB does.
     @SuppressWarnings("restricted")
-    static BootClock open() {
+    private static MethodHandle link() {
         Linker linker = Linker.nativeLinker();
-        MethodHandle handle =
-                linker.downcallHandle(
-                        linker.defaultLookup().findOrThrow("clock_gettime"),
-                        FunctionDescriptor.of(
-                                ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS),
-                        Linker.Option.critical(true));
-        boolean macos = System.getProperty("os.name").startsWith("Mac");
-        return new BootClock(handle, macos ? MACOS_MONOTONIC : LINUX_BOOTTIME);
+        return linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("clock_gettime"),
+                FunctionDescriptor.of(
+                        ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS),
+                Linker.Option.critical(true));
     }
 
     long nanos() {
         long[] time = new long[2];
         int failed;
         try {
-            failed = (int) clockGettime.invokeExact(clock, MemorySegment.ofArray(time));
+            failed = (int) CLOCK_GETTIME.invokeExact(clock, MemorySegment.ofArray(time));
         } catch (Throwable e) {
             throw new IllegalStateException("clock_gettime cannot be called", e);
         }

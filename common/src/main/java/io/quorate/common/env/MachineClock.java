@@ -2,7 +2,7 @@ package io.quorate.common.env;
 
 /// The clocks of the JVM and of the machine.
 public final class MachineClock implements Clock {
-    private final BootClock boot = BootClock.open();
+    private final BootClock boot = new BootClock();
 
     @Override
     public long bootNanos() {

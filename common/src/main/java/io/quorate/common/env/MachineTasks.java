@@ -90,7 +90,9 @@ public final class MachineTasks implements Tasks {
             LockSupport.park();
         } else if (nanos > LongWaits.NEAR_NANOS && Thread.currentThread().isVirtual()) {
             longWaits.park(nanos);
-        } else {
+        } else if (scheduler == null
+                || !Thread.currentThread().isVirtual()
+                || !scheduler.parkBriefly(nanos)) {
             LockSupport.parkNanos(nanos);
         }
     }

@@ -18,6 +18,11 @@ public final class Parallel {
     ///
     /// @param width how many run at the same time at most
     public static <T> List<T> all(Env env, String name, int width, List<Supplier<T>> work) {
+        if (work.size() == 1) {
+            List<T> only = new ArrayList<>(1);
+            only.add(work.getFirst().get());
+            return only;
+        }
         List<Slot<T>> slots = new ArrayList<>(work.size());
         work.forEach(task -> slots.add(new Slot<>(task)));
         AtomicInteger next = new AtomicInteger();

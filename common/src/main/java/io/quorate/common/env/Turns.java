@@ -105,8 +105,11 @@ public final class Turns {
         // Where there is one carrier only, others wait for this very one.
         if (scheduler == null) {
             LockSupport.parkNanos(1);
-        } else {
+        } else if (scheduler.hasReadyThreads()) {
             Thread.yield();
+        } else {
+            // A yield would only move the thread to another carrier. That one polls instead.
+            isComputing = true;
         }
         for (int place = placeOf(self); place > 0; place = placeOf(self)) {
             LockSupport.parkNanos(place * LOOK_NANOS);
