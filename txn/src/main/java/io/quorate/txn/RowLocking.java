@@ -113,7 +113,11 @@ final class RowLocking {
             if (!isPessimistic()) {
                 locks.note(key, mode, snapshots.timestamp());
             }
-            (isPessimistic() && needsRequest(key, mode) ? fresh : fromSnapshot).add(key);
+            if (isPessimistic() && needsRequest(key, mode)) {
+                fresh.add(key);
+            } else if (!buffer.shows(key)) {
+                fromSnapshot.add(key);
+            }
         }
         Map<ByteSlice, LockedRow> taken =
                 fresh.isEmpty()
@@ -121,8 +125,13 @@ final class RowLocking {
                         : locks.takeRows(
                                 fresh, new HeldLock(mode, snapshots.timestamp()), wait, inOrder);
         // A stale run goes on with the values of its snapshot.
-        fresh.stream().filter(key -> !taken.containsKey(key)).forEach(fromSnapshot::add);
-        fromSnapshot.removeIf(buffer::shows);
+        if (taken.size() < fresh.size()) {
+            for (ByteSlice key : fresh) {
+                if (!taken.containsKey(key) && !buffer.shows(key)) {
+                    fromSnapshot.add(key);
+                }
+            }
+        }
         // What a lock protects needs no validation, and KEY SHARE must not conflict with an update
         // there either.
         ValueBudget budget = ValueBudget.ofLocks();
@@ -208,8 +217,11 @@ final class RowLocking {
                         && locks.held(key) == null
                         && services.env().allows(Shortcut.LOCK_NEWEST);
         if (!inOneStep) {
-            if (reads.get(key) != null) {
-                return lock(List.of(key), mode, WaitPolicy.WAIT).getFirst().value();
+            ByteSlice seen = reads.get(key);
+            if (seen != null) {
+                return covers(key, mode)
+                        ? seen
+                        : lock(List.of(key), mode, WaitPolicy.WAIT).getFirst().value();
             }
             if (buffer.get(key) == null && locks.held(key) != null) {
                 // A client retries after a lost lock, but not if its locked row seems to be
@@ -281,7 +293,8 @@ final class RowLocking {
     }
 
     private void takeAtOnce(List<ByteSlice> keys) {
-        List<ByteSlice> sorted = keys.stream().sorted().toList();
+        List<ByteSlice> sorted = new ArrayList<>(keys);
+        sorted.sort(null);
         for (RowLock mode : List.of(RowLock.NO_KEY_UPDATE, RowLock.UPDATE)) {
             List<ByteSlice> absent = new ArrayList<>();
             List<ByteSlice> others = new ArrayList<>();

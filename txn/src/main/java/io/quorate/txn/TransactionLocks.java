@@ -255,8 +255,20 @@ final class TransactionLocks {
             boolean inOrder,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
         keys.forEach(buffer::countLock);
-        SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
         OnNewer onNewer = !rerunHelps ? OnNewer.FAIL : runs.isRerun() ? onRerun : OnNewer.LOCK_ROWS;
+        if (keys.size() == 1) {
+            ByteSlice key = keys.iterator().next();
+            return rowsOf(
+                    send(
+                            List.of(key),
+                            wanted,
+                            table.get(key),
+                            onNewer,
+                            wait,
+                            wait == WaitPolicy.WAIT && !isTentative,
+                            duplicate));
+        }
+        SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
         BiConsumer<List<ByteSlice>, Boolean> request =
                 (some, isOrdered) -> {
                     PessimisticLocker.Result result =
@@ -268,19 +280,22 @@ final class TransactionLocks {
                                     wait,
                                     isOrdered,
                                     duplicate);
-                    runs.locked(result);
-                    if (!result.metNewer()) {
-                        rows.putAll(result.rows());
-                    }
+                    rows.putAll(rowsOf(result));
                 };
         Runnable atOnce = () -> byLock(keys).values().forEach(some -> request.accept(some, false));
         if (wait != WaitPolicy.WAIT || isTentative) {
             atOnce.run();
-        } else if (inOrder || keys.size() == 1 || !withoutWaiting(atOnce)) {
+        } else if (inOrder || !withoutWaiting(atOnce)) {
             rows.clear();
             ascendingRuns(keys).forEach(some -> request.accept(some, true));
         }
         return rows;
+    }
+
+    /// Reports a request's result to the run, and returns the rows that the run may use.
+    private SortedMap<ByteSlice, LockedRow> rowsOf(PessimisticLocker.Result result) {
+        runs.locked(result);
+        return result.metNewer() ? new TreeMap<>() : result.rows();
     }
 
     /// Runs work that takes locks in any order. If one would have to wait, all of them are released and the result is false:

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The newest write of each key, by the order of the keys: numbers of a [WriteLog] in sorted leaves.
 final class KeyOrder {
@@ -17,6 +18,9 @@ final class KeyOrder {
 
     private int size;
 
+    /// The result of the last search, until a key is added or removed. Locking and writing a key asks for it many times.
+    private @Nullable Place lastPlace;
+
     private static final class Leaf {
         private int[] writes;
         private int size;
@@ -28,7 +32,7 @@ final class KeyOrder {
     }
 
     /// @param slot where the key is, or belongs
-    private record Place(int leaf, int slot, boolean isFound) {}
+    private record Place(ByteSlice key, int leaf, int slot, boolean isFound) {}
 
     KeyOrder(WriteLog log) {
         this.log = log;
@@ -59,6 +63,7 @@ final class KeyOrder {
     }
 
     private void insert(Place place, int write) {
+        lastPlace = null;
         size++;
         if (leaves.isEmpty()) {
             leaves.add(new Leaf(new int[FIRST_LEAF_SIZE], 0));
@@ -101,6 +106,7 @@ final class KeyOrder {
             Leaf leaf = leaves.get(place.leaf());
             int slot = place.slot();
             System.arraycopy(leaf.writes, slot + 1, leaf.writes, slot, leaf.size - slot - 1);
+            lastPlace = null;
             leaf.size--;
             size--;
             if (leaf.size == 0) {
@@ -148,10 +154,20 @@ final class KeyOrder {
         return writes;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private Place find(ByteSlice key) {
+        Place place = lastPlace;
+        if (place == null || place.key() != key) {
+            place = search(key);
+            lastPlace = place;
+        }
+        return place;
+    }
+
+    private Place search(ByteSlice key) {
         int low = 0;
         int high = leaves.size() - 1;
-        if (high >= 0 && compare(leaves.get(high), 0, key) <= 0) {
+        if (high > 0 && compare(leaves.get(high), 0, key) <= 0) {
             low = high;
         }
         while (low < high) {
@@ -162,13 +178,13 @@ final class KeyOrder {
                 high = middle - 1;
             }
         }
-        return leaves.isEmpty() ? new Place(0, 0, false) : findIn(low, key);
+        return leaves.isEmpty() ? new Place(key, 0, 0, false) : findIn(low, key);
     }
 
     private Place findIn(int number, ByteSlice key) {
         Leaf leaf = leaves.get(number);
         if (compare(leaf, leaf.size - 1, key) < 0) {
-            return new Place(number, leaf.size, false);
+            return new Place(key, number, leaf.size, false);
         }
         int low = 0;
         int high = leaf.size - 1;
@@ -180,10 +196,10 @@ final class KeyOrder {
                 high = middle;
             }
         }
-        return new Place(number, low, compare(leaf, low, key) == 0);
+        return new Place(key, number, low, compare(leaf, low, key) == 0);
     }
 
     private int compare(Leaf leaf, int slot, ByteSlice key) {
-        return log.key(leaf.writes[slot]).compareTo(key);
+        return log.compareKey(leaf.writes[slot], key);
     }
 }

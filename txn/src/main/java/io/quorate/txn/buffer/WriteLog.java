@@ -174,6 +174,14 @@ final class WriteLog {
                 chunkOf(write), offsetOf(write) + HEADER_BYTES, header(write, KEY_LENGTH));
     }
 
+    /// Compares the key of a write with another key.
+    int compareKey(int write, ByteSlice key) {
+        byte[] chunk = chunkOf(write);
+        int at = offsetOf(write);
+        return -key.compareToRange(
+                chunk, at + HEADER_BYTES, (int) INTS.get(chunk, at + KEY_LENGTH));
+    }
+
     /// Null if the key is deleted.
     @Nullable ByteSlice value(int write) {
         int length = header(write, VALUE_LENGTH);

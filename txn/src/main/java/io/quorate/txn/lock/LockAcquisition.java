@@ -53,7 +53,7 @@ final class LockAcquisition {
     private final LockRequest request;
     private final LockWait wait;
     private final Backoff backoff;
-    private final Deque<Part> open = new ArrayDeque<>();
+    private final Deque<Part> open = new ArrayDeque<>(1);
     private final SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
     private final ValueBudget budget = ValueBudget.ofLocks();
 
@@ -116,6 +116,10 @@ final class LockAcquisition {
 
     /// Every lock stores the primary key, so that counts towards a batch. While there is none, any key may become it.
     private void enqueue(Part part) {
+        if (open.isEmpty() && part.keys().size() == 1) {
+            open.add(part.of(part.keys()));
+            return;
+        }
         ByteSlice primary = table.primary();
         int primaryBytes =
                 primary != null
@@ -138,6 +142,13 @@ final class LockAcquisition {
 
     private void round() {
         List<Part> parts = nextParts();
+        if (parts.size() == 1) {
+            Part only = parts.getFirst();
+            SendResult result = withinBudget(ask(only));
+            note(only, result);
+            handle(only, result);
+            return;
+        }
         List<Supplier<SendResult>> requests = new ArrayList<>();
         parts.forEach(part -> requests.add(() -> withinBudget(ask(part))));
         List<SendResult> results = Fanout.all(calls.env(), "lock", requests);
@@ -151,7 +162,8 @@ final class LockAcquisition {
     }
 
     private List<Part> nextParts() {
-        if ((table.primary() != null || isProbe())
+        if (open.size() > 1
+                && (table.primary() != null || isProbe())
                 && !request.inOrder()
                 && open.stream().noneMatch(part -> part.waitMillis() > 0)) {
             List<Part> all = List.copyOf(open);
@@ -235,7 +247,9 @@ final class LockAcquisition {
                 keepAlive.watch(request.age(), primary);
             }
         }
-        retry(part.of(count, part.keys().size()));
+        if (count < part.keys().size()) {
+            retry(part.of(count, part.keys().size()));
+        }
         if (request.onNewer() == OnNewer.READ) {
             return;
         }
