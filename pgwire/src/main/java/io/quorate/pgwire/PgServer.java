@@ -98,6 +98,7 @@ public final class PgServer implements AutoCloseable {
                                 new ServerChannelRecvByteBufAllocator()
                                         .maxMessagesPerRead(ACCEPTS_PER_ROUND))
                         .childOption(ChannelOption.TCP_NODELAY, true)
+                        .childOption(ChannelOption.RECVBUF_ALLOCATOR, new HeapReceiveBuffers())
                         .childHandler(
                                 new ChannelInitializer<ClientChannel>() {
                                     @Override
