@@ -41,6 +41,12 @@ public final class StatisticsKeeper {
 
     private static final double CHANGED_SHARE = 0.1;
 
+    /// ANALYZE reads every row, so a large table rests for a millisecond per row, up to this long.
+    private static final long REST_MILLIS_MAX = 1_800_000;
+
+    /// Once this share of the rows has changed, a table rests no longer than a small one.
+    private static final double URGENT_SHARE = 0.5;
+
     private final Env env;
     private final SchemaManager schemas;
     private final IndexExpressions expressions;
@@ -202,9 +208,18 @@ public final class StatisticsKeeper {
     /// Nodes count the changes of their own sessions only, so another one may have been first.
     private boolean isDue(TableDescriptor table, long changes) {
         TableStatistics known = table.statistics();
-        double rows = known == null ? 0 : known.rows();
-        return changes >= CHANGED_MIN + CHANGED_SHARE * rows
-                && (known == null || env.clock().wallMillis() - known.madeMillis() > LOOK_MILLIS);
+        return known == null
+                ? isDue(0, changes, Long.MAX_VALUE)
+                : isDue(known.rows(), changes, env.clock().wallMillis() - known.madeMillis());
+    }
+
+    /// Whether statistics of that age, made from so many rows, are to be renewed.
+    static boolean isDue(double rows, long changes, long ageMillis) {
+        long restMillis =
+                changes >= URGENT_SHARE * rows
+                        ? LOOK_MILLIS
+                        : Math.clamp((long) rows, LOOK_MILLIS, REST_MILLIS_MAX);
+        return changes >= CHANGED_MIN + CHANGED_SHARE * rows && ageMillis > restMillis;
     }
 
     private void analyzeQuietly(TableDescriptor table) {
