@@ -10,12 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The versions of the tables that a transaction writes, and of those whose reads its commit validates. It may commit
 /// only under the lease of a catalog that accepts those writes, and in which writers still maintain what it read.
 public final class SchemaPin {
     private final Map<Long, Integer> tableVersions = new TreeMap<>(); // guarded by this
     private final Map<Long, TableDescriptor> read = new TreeMap<>(); // guarded by this
+
+    /// The catalog that [#requireAcceptedBy] last passed, unless the written tables have changed since.
+    private @Nullable Catalog accepting; // guarded by this
 
     /// The commit validates reads of the table as this version has it.
     public synchronized void addRead(TableDescriptor table) {
@@ -38,7 +42,11 @@ public final class SchemaPin {
 
     /// The transaction writes to the table as this version has it.
     public synchronized void add(TableDescriptor table) {
-        tableVersions.merge(table.oid(), table.version(), Math::min);
+        Integer pinned = tableVersions.get(table.oid());
+        if (pinned == null || table.version() < pinned) {
+            tableVersions.put(table.oid(), table.version());
+            accepting = null;
+        }
     }
 
     /// The versions of the written tables so far, by oid.
@@ -48,6 +56,7 @@ public final class SchemaPin {
 
     /// Nothing was written since [#written] gave these.
     public synchronized void restoreWritten(Map<Long, Integer> earlier) {
+        accepting = null;
         tableVersions.clear();
         tableVersions.putAll(earlier);
     }
@@ -58,6 +67,15 @@ public final class SchemaPin {
     public void requireValidIn(Catalog catalog, Predicate<TableDescriptor> isBlocked) {
         if (!isValidIn(catalog, isBlocked)) {
             throw schemaChanged();
+        }
+    }
+
+    /// As [#requireValidIn], whatever is blocked.
+    @SuppressWarnings("ReferenceEquality")
+    public synchronized void requireAcceptedBy(Catalog catalog) {
+        if (catalog != accepting) {
+            requireValidIn(catalog, _ -> false);
+            accepting = catalog;
         }
     }
 

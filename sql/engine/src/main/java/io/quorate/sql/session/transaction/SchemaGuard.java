@@ -183,11 +183,14 @@ public final class SchemaGuard {
     /// True if the plan may write its tables now. The caller holds its table locks, so a block that is
     /// still there belongs to a change that has ended, and is lifted.
     public boolean awaitWritable(PhysicalPlan plan) {
-        return awaitWritable(writtenAmong(plan.changedTables()));
+        return awaitWritable(plan.changedTables());
     }
 
-    private boolean awaitWritable(List<TableDescriptor> locked) {
-        for (TableDescriptor planned : locked) {
+    private boolean awaitWritable(List<TableDescriptor> reached) {
+        if (!schemas.catalog().hasBlockedTables()) {
+            return true;
+        }
+        for (TableDescriptor planned : writtenAmong(reached)) {
             TableDescriptor table = schemas.catalog().table(planned.oid());
             if (table != null && table.writesBlocked() && !active.hasChanged(table)) {
                 publisher.unblock(Map.of(table.oid(), table.blockedIn()));
@@ -313,7 +316,7 @@ public final class SchemaGuard {
     public boolean admitForwarded(
             Schema bound, List<TableDescriptor> scanned, List<TableDescriptor> changed) {
         if (pin != null) {
-            pin.requireValidIn(bound.catalog(), _ -> false);
+            pin.requireAcceptedBy(bound.catalog());
         }
         noteReads(bound, scanned);
         return pinAll(bound, shared(bound, writtenAmong(changed)), checkedAmong(bound, changed));
@@ -321,7 +324,7 @@ public final class SchemaGuard {
 
     /// Pins tables that a running statement has just locked. False if the statement needs a new plan for them.
     public boolean admitOnDemand(Schema bound, List<TableDescriptor> reached) {
-        while (!awaitWritable(writtenAmong(reached))) {
+        while (!awaitWritable(reached)) {
             Cancellation.check();
         }
         locks.fence();
@@ -363,7 +366,7 @@ public final class SchemaGuard {
             return null;
         }
         if (pin != null) {
-            pin.requireValidIn(now, _ -> false);
+            pin.requireAcceptedBy(now);
         }
         locks.fence();
         return now;
@@ -385,8 +388,12 @@ public final class SchemaGuard {
 
     /// A plan names all tables that its foreign keys and rows could reach. The locks tell which ones it uses so far.
     private List<TableDescriptor> writtenAmong(List<TableDescriptor> reached) {
-        List<TableDescriptor> written = new ArrayList<>(reached);
-        written.removeIf(table -> !holds(table, TableLockMode.ROW_EXCLUSIVE));
+        List<TableDescriptor> written = new ArrayList<>();
+        for (TableDescriptor table : reached) {
+            if (holds(table, TableLockMode.ROW_EXCLUSIVE)) {
+                written.add(table);
+            }
+        }
         return written;
     }
 
@@ -399,10 +406,13 @@ public final class SchemaGuard {
 
     /// The shared tables in which it only checks foreign keys.
     private List<TableDescriptor> checkedAmong(Schema bound, List<TableDescriptor> reached) {
-        List<TableDescriptor> checked = new ArrayList<>(reached);
-        checked.removeIf(table ->
-                !holds(table, TableLockMode.ROW_SHARE)
-                        || holds(table, TableLockMode.ROW_EXCLUSIVE));
+        List<TableDescriptor> checked = new ArrayList<>();
+        for (TableDescriptor table : reached) {
+            if (holds(table, TableLockMode.ROW_SHARE)
+                    && !holds(table, TableLockMode.ROW_EXCLUSIVE)) {
+                checked.add(table);
+            }
+        }
         return shared(bound, checked);
     }
 
@@ -441,7 +451,7 @@ public final class SchemaGuard {
         if (ofCaller != null) {
             ofCaller = valid;
         } else if (pin != null) {
-            pin.requireValidIn(valid, _ -> false);
+            pin.requireAcceptedBy(valid);
         }
         return areIn(valid, read) && areIn(valid, written);
     }
@@ -454,7 +464,7 @@ public final class SchemaGuard {
             List<Long> views,
             InternalTransaction transaction) {
         // A write by primary key may need no timestamp, and its pin is checked at the commit.
-        if (written.containsAll(read)) {
+        if (areAmong(read, written)) {
             locks.fence();
         } else {
             transaction.readTimestamp();
@@ -483,6 +493,19 @@ public final class SchemaGuard {
             loaded = last;
         }
         return last.catalog();
+    }
+
+    private static boolean areAmong(List<TableDescriptor> tables, List<TableDescriptor> others) {
+        for (TableDescriptor table : tables) {
+            boolean isFound = false;
+            for (TableDescriptor other : others) {
+                isFound |= other.oid() == table.oid();
+            }
+            if (!isFound) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isAnyBlocked(List<TableDescriptor> tables, Catalog catalog) {

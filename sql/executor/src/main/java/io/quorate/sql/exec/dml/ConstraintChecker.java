@@ -132,7 +132,10 @@ final class ConstraintChecker {
     /// Also tries upcoming checks, so that triggers between the rows cost no round trips. One that passes stays valid: its
     /// lock keeps other transactions out, and if this one removes the key, it searches for the referring rows.
     private void checkReferences() {
-        if (!referring.isEmpty() && foundAhead.isEmpty() && frame.run().checks().mayLockAhead()) {
+        if (!referring.isEmpty()
+                && !upcoming.isEmpty()
+                && foundAhead.isEmpty()
+                && frame.run().checks().mayLockAhead()) {
             upcoming.stream()
                     .limit(LOOKAHEAD_CHECKS)
                     .forEach(each -> {

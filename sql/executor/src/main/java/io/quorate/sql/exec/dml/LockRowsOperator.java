@@ -39,7 +39,6 @@ public final class LockRowsOperator implements Operator {
     private final PlanNode.LockRows node;
     private final Frame frame;
     private @Nullable InternalView view;
-    private boolean isPlain;
 
     /// How many more rows will be asked for, if the node [locks ahead][Batching#locksAhead].
     private long wantedRows = Long.MAX_VALUE;
@@ -70,7 +69,7 @@ public final class LockRowsOperator implements Operator {
         if (frame.run().view() != null && RowRecheck.supports(node.input())) {
             view = frame.run().view();
         }
-        isPlain = PlainScans.returnsAllOf(frame.run().root(), node);
+
         if (!frame.run().mayStopEarly() && frame.run().batching().locksAhead(node)) {
             batchRowsMax = batchRowsMax();
         }
@@ -131,7 +130,8 @@ public final class LockRowsOperator implements Operator {
             if (!(row[target.keySlot()] instanceof ByteSlice key)) {
                 candidates.add(row);
             } else if (!transaction.isWrittenByNested(key)
-                    && (!isPlain || !transaction.mayLeaveOut(key, target.mode()))) {
+                    && !(transaction.mayLeaveOut(key, target.mode())
+                            && PlainScans.returnsAllOf(frame.run().root(), node))) {
                 candidates.add(row);
                 keys.add(key);
             }

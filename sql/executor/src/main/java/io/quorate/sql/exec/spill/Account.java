@@ -1,16 +1,14 @@
 package io.quorate.sql.exec.spill;
 
 import io.quorate.common.check.Check;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /// What one step of a query holds: memory, and files that go with it. For one thread.
 public final class Account implements AutoCloseable {
     private final Workspace workspace;
     private final boolean isSpillable;
-    private final Set<RowFile> files = new LinkedHashSet<>();
+    private final SequencedSet<RowFile> files = new LinkedHashSet<>();
     private long grantedBytes;
     private long heldBytes;
     private long peakBytes;
@@ -114,8 +112,9 @@ public final class Account implements AutoCloseable {
             return;
         }
         isClosed = true;
-        List<RowFile> left = new ArrayList<>(files);
-        left.forEach(RowFile::close);
+        while (!files.isEmpty()) {
+            files.removeFirst().close();
+        }
         workspace.giveBack(grantedBytes, isSpillable);
         grantedBytes = 0;
         heldBytes = 0;

@@ -2,10 +2,8 @@ package io.quorate.sql.exec.spill;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /// What one query holds, in memory and on disk. For one thread.
 ///
@@ -30,7 +28,7 @@ public final class Workspace implements AutoCloseable {
     private final FileQuota fileQuota;
     private final long spillableBytesMax;
     private final long fixedBytesMax;
-    private final Set<Account> accounts = new LinkedHashSet<>();
+    private final SequencedSet<Account> accounts = new LinkedHashSet<>();
     private long spillableBytes;
     private long fixedBytes;
 
@@ -179,7 +177,8 @@ public final class Workspace implements AutoCloseable {
     /// Gives everything back and deletes all files, whatever the steps have left behind.
     @Override
     public void close() {
-        List<Account> left = new ArrayList<>(accounts);
-        left.forEach(Account::close);
+        while (!accounts.isEmpty()) {
+            accounts.removeFirst().close();
+        }
     }
 }
