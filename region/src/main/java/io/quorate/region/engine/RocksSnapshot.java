@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -15,16 +16,12 @@ import org.rocksdb.Snapshot;
 /// A snapshot of RocksDB. Its maker entered the engine for it; closing it leaves.
 ///
 /// Closed ones are kept and given out again as long as nothing is written ([RocksEngine#snapshot]): a search
-/// for one key costs less than making and freeing what it needs. So a snapshot also keeps its last cursor,
-/// and what it found out about families without keys.
+/// for one key costs less than making and freeing what it needs. So a snapshot also keeps its last cursor.
 final class RocksSnapshot implements EngineSnapshot {
     /// So many keys at once are worth a cursor.
     private static final int NEIGHBOURS_MIN = 32;
 
     private static final int DELETED_MAX = 1_000;
-
-    /// After so many searches in vain it is worth a look whether there is anything at all.
-    private static final int MISSES_MAX = 16;
 
     private final RocksEngine engine;
     private final RocksDB db;
@@ -33,15 +30,16 @@ final class RocksSnapshot implements EngineSnapshot {
     private final ReadOptions options;
     private final AtomicReference<@Nullable RocksCursor> spare = new AtomicReference<>();
 
-    /// Searches in vain, by family; negative once nothing is searched there any more. Threads that share the
-    /// snapshot may lose some counts, but see no other values.
-    private final int[] misses = new int[Family.values().length];
+    private final long lockGeneration;
+    private final IntPredicate lockProbe = this::hasNoLocks;
 
     RocksSnapshot(RocksEngine engine, RocksDB db) {
         this.engine = engine;
         this.db = db;
         ingestions = engine.ingestions();
+        long before = engine.locks().beforeSnapshot();
         snapshot = db.getSnapshot();
+        lockGeneration = engine.locks().generationSince(before);
         options = new ReadOptions().setSnapshot(snapshot);
     }
 
@@ -53,26 +51,22 @@ final class RocksSnapshot implements EngineSnapshot {
 
     @Override
     public @Nullable ByteSlice get(Family family, ByteSlice key) {
-        int before = misses[family.ordinal()];
-        if (before < 0) {
-            return null;
-        }
-        ByteSlice value = engine.get(options, family, key);
-        if (value == null) {
-            misses[family.ordinal()] = before == MISSES_MAX && isEmpty(family) ? -1 : before + 1;
-        }
-        return value;
+        return isKnownEmpty(family) ? null : engine.get(options, family, key);
     }
 
-    private boolean isEmpty(Family family) {
+    private boolean isKnownEmpty(Family family) {
+        return family == Family.LOCK && engine.locks().isEmpty(lockGeneration, lockProbe);
+    }
+
+    private boolean hasNoLocks(int tombstonesMax) {
         try (RocksCursor cursor =
                 new RocksCursor(
                         engine,
-                        engine.handle(family),
+                        engine.handle(Family.LOCK),
                         snapshot,
                         ByteSlice.EMPTY,
                         null,
-                        DELETED_MAX,
+                        tombstonesMax,
                         RocksCursor::free)) {
             cursor.seekToFirst();
             return !cursor.valid() && !cursor.gaveUp();
@@ -83,6 +77,9 @@ final class RocksSnapshot implements EngineSnapshot {
     /// for the others. Where it would have to step over many deleted keys, each is looked up by itself.
     @Override
     public List<@Nullable ByteSlice> getAll(Family family, List<ByteSlice> keys) {
+        if (isKnownEmpty(family)) {
+            return Collections.<@Nullable ByteSlice>nCopies(keys.size(), null);
+        }
         // A cursor would not consult the Bloom filters.
         if (family == Family.WRITE && keys.size() > 2) {
             return engine.getAll(options, family, keys);
@@ -128,6 +125,9 @@ final class RocksSnapshot implements EngineSnapshot {
     @Override
     public Cursor impatientCursor(
             Family family, ByteSlice lower, @Nullable ByteSlice upper, int tombstonesMax) {
+        if (isKnownEmpty(family)) {
+            return new EmptyCursor();
+        }
         RocksCursor known = spare.getAndSet(null);
         if (known != null) {
             if (known.isOver(engine.handle(family), lower, upper, tombstonesMax)) {

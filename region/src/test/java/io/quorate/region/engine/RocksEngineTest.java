@@ -27,6 +27,33 @@ class RocksEngineTest {
     @TempDir private Path directory;
 
     @Test
+    void eachSnapshotKeepsItsLocksWhileTheFamilyEmptiesAndFills() {
+        try (StorageEngine engine = RocksEngine.open(directory, CACHE_BYTES)) {
+            EngineBatch removal = new EngineBatch();
+            removal.delete(Family.LOCK, KEY);
+            for (Runnable remove :
+                    List.<Runnable>of(
+                            () -> engine.write(removal),
+                            () -> engine.deleteRange(Family.LOCK, ByteSlice.EMPTY, null),
+                            () -> engine.write(removal))) {
+                writeToAllFamilies(engine, "locked");
+                try (EngineSnapshot locked = engine.snapshot()) {
+                    remove.run();
+                    try (EngineSnapshot empty = engine.snapshot()) {
+                        for (int i = 0; i < 200; i++) {
+                            assertThat(empty.get(Family.LOCK, KEY)).isNull();
+                            assertThat(locked.get(Family.LOCK, KEY)).isNotNull();
+                        }
+                        try (EngineSnapshot.Cursor cursor = empty.cursor(Family.LOCK, KEY, null)) {
+                            assertThat(cursor).isInstanceOf(EmptyCursor.class);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
     void unflushedWritesAreLostInAllFamiliesTogether() throws IOException {
         Path data = directory.resolve("data");
         Path afterCrash = directory.resolve("crashed");
