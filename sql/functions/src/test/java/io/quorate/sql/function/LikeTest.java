@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 
 class LikeTest {
     private static final List<String> LETTERS =
-            List.of("a", "a", "A", "b", "i", "İ", "σ", "Σ", "𐐀", "𐐨", "%", "_", "\\", "|");
+            List.of(
+                    "a", "a", "A", "b", "i", "k", "\u212a", "İ", "σ", "Σ", "𐐀", "𐐨", "%", "_",
+                    "\\", "|");
 
     private final Random random = new Random(1);
 
@@ -26,7 +28,11 @@ class LikeTest {
                     case 0, 1 -> {
                         like.append('%');
                         regex.append(".*");
-                        text.append(letter());
+                        text.append(
+                                letter().repeat(
+                                                text.isEmpty() && left < 4
+                                                        ? random.nextInt(140)
+                                                        : 1));
                     }
                     case 2 -> {
                         like.append('_');

@@ -70,13 +70,13 @@ public final class ValueSize {
         if (value instanceof Sized sized) {
             return sized.heapBytes();
         }
-        return switch (value) {
-            case ByteSlice bytes -> bytes.length();
-            case BitString bits -> bits.length() / Byte.SIZE;
-
-            case List<?> record -> ofRecord(record);
-            default -> 0;
-        };
+        if (value instanceof ByteSlice bytes) {
+            return bytes.length();
+        }
+        if (value instanceof BitString bits) {
+            return bits.length() / Byte.SIZE;
+        }
+        return value instanceof List<?> record ? ofRecord(record) : 0;
     }
 
     /// As [#estimate], but 0 for a large value that is already counted as the argument of an open call.

@@ -10,6 +10,9 @@ public final class Like {
     /// Where so many characters are looked at again and again, a match may take long.
     private static final int RETRIED_MIN = 16;
 
+    /// Bounds each search for one case of a letter, which may be absent while the other is frequent.
+    private static final int WINDOW = 128;
+
     private Like() {}
 
     public static boolean matches(String text, String pattern) {
@@ -83,26 +86,29 @@ public final class Like {
         return pattern.substring(from);
     }
 
-    /// The next index at which a folded literal may begin, judged by two characters; -1 if there is none.
+    /// The next index at which a folded literal may begin, judged by one of its characters; -1 if there is none.
     private static int nextCandidate(String text, String literal, int from) {
-        if (literal.length() < 2) {
-            return from;
+        for (int i = 0; i < Math.min(literal.length(), RETRIED_MIN); i++) {
+            char c = literal.charAt(i);
+            // `İ` and the Kelvin sign are the only other characters that fold into ASCII.
+            if (c < 0x80 && c != 'i' && c != 'k') {
+                int at = indexOfEither(text, c, Character.toUpperCase(c), from + i);
+                return at < 0 ? -1 : at - i;
+            }
         }
-        char first = literal.charAt(0);
-        char second = literal.charAt(1);
-        if (Character.isSurrogate(first) || Character.isSurrogate(second)) {
-            return from;
-        }
-        for (int i = from; i < text.length() - 1; i++) {
-            if (mayFoldTo(text.charAt(i), first) && mayFoldTo(text.charAt(i + 1), second)) {
-                return i;
+        return from;
+    }
+
+    private static int indexOfEither(String text, char one, char other, int from) {
+        for (int start = from; start < text.length(); start += WINDOW) {
+            int end = Math.min(text.length(), start + WINDOW);
+            int first = text.indexOf(one, start, end);
+            int earlier = text.indexOf(other, start, first < 0 ? end : first);
+            if (first >= 0 || earlier >= 0) {
+                return earlier >= 0 ? earlier : first;
             }
         }
         return -1;
-    }
-
-    private static boolean mayFoldTo(char c, char folded) {
-        return c < 0x80 ? (c | 0x20) == (folded | 0x20) : Character.toLowerCase(c) == folded;
     }
 
     /// The pattern with `\` in the place of another escape character; an empty one means that
