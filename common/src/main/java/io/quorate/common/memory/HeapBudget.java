@@ -38,7 +38,7 @@ public final class HeapBudget {
         return new MemoryPool("session state", heapBytes / 8, sessions);
     }
 
-    /// The plans of prepared statements, which can be dropped and made again.
+    /// The plans of the plan cache, of prepared statements and of routines, which can be dropped and made again.
     public MemoryPool preparedPlans() {
         return preparedPlans;
     }

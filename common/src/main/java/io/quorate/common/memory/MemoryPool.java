@@ -15,6 +15,7 @@ public final class MemoryPool {
     private final long bytesMax;
     private final @Nullable MemoryPool parent;
     private final AtomicLong heldBytes = new AtomicLong();
+    private final AtomicLong cachedBytes = new AtomicLong();
 
     /// @param name of the limit, as errors and the manual call it
     public MemoryPool(String name, long bytesMax, @Nullable MemoryPool parent) {
@@ -51,6 +52,16 @@ public final class MemoryPool {
         for (MemoryPool pool = this; pool != null; pool = pool.parent) {
             pool.heldBytes.addAndGet(bytes);
         }
+    }
+
+    /// Counts the growth of a cache against this limit alone, even beyond it. Negative bytes release.
+    public void addCached(long bytes) {
+        cachedBytes.addAndGet(bytes);
+        heldBytes.addAndGet(bytes);
+    }
+
+    public long cachedBytes() {
+        return cachedBytes.get();
     }
 
     public void release(long bytes) {

@@ -267,7 +267,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                                                         schema, List.of(), SessionFormat.DEFAULT))),
                         binder,
                         planner,
-                        new PlanCache(limits.heap().planCacheBytesMax()),
+                        new PlanCache(limits.heap()),
                         system.functions(),
                         memory,
                         limits,
@@ -589,6 +589,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     @Override
     public void close() {
         delegates.close();
+        services.plans().budget().close();
         services.notifications().stop();
         services.statistics().stop();
         services.sequences().stop();

@@ -147,14 +147,43 @@ public sealed interface BoundStatement {
         }
     }
 
+    /// As [#mapSource], and also for the WITH queries of a change and the subqueries in SET.
+    default BoundStatement mapQueries(UnaryOperator<Rel> mapping) {
+        return map(mapping, mapping);
+    }
+
     /// The statement with another relation in the place of its query or of the rows that it changes.
     default BoundStatement mapSource(UnaryOperator<Rel> mapping) {
+        return map(mapping, UnaryOperator.identity());
+    }
+
+    private static List<Rel.CommonTable> mapTables(
+            List<Rel.CommonTable> tables, UnaryOperator<Rel> mapping) {
+        return tables.stream()
+                .map(each -> new Rel.CommonTable(each.id(), each.name(), mapping.apply(each.rel())))
+                .toList();
+    }
+
+    private static List<Assignment> mapSubqueries(
+            List<Assignment> assignments, UnaryOperator<Rel> mapping) {
+        UnaryOperator<Expr> inQuery =
+                each ->
+                        each instanceof Expr.Subquery subquery
+                                ? subquery.withQuery(
+                                        mapping.apply(subquery.query()), subquery.type())
+                                : each;
+        return assignments.stream()
+                .map(each -> new Assignment(each.position(), Exprs.rewrite(each.value(), inQuery)))
+                .toList();
+    }
+
+    private BoundStatement map(UnaryOperator<Rel> mapping, UnaryOperator<Rel> others) {
         return switch (this) {
             case BoundQuery(Rel rel, var columns, var types, boolean locks) ->
                     new BoundQuery(mapping.apply(rel), columns, types, locks);
             case BoundInsert insert ->
                     new BoundInsert(
-                            insert.with,
+                            mapTables(insert.with, others),
                             insert.table,
                             mapping.apply(insert.source),
                             insert.conflict,
@@ -165,10 +194,10 @@ public sealed interface BoundStatement {
                             insert.parameterTypes);
             case BoundUpdate update ->
                     new BoundUpdate(
-                            update.with,
+                            mapTables(update.with, others),
                             update.table,
                             mapping.apply(update.source),
-                            update.assignments,
+                            mapSubqueries(update.assignments, others),
                             update.reached,
                             update.returns,
                             update.returning,
@@ -176,7 +205,7 @@ public sealed interface BoundStatement {
                             update.parameterTypes);
             case BoundDelete delete ->
                     new BoundDelete(
-                            delete.with,
+                            mapTables(delete.with, others),
                             delete.table,
                             mapping.apply(delete.source),
                             delete.reached,
@@ -186,7 +215,7 @@ public sealed interface BoundStatement {
                             delete.parameterTypes);
             case BoundMerge merge ->
                     new BoundMerge(
-                            merge.with,
+                            mapTables(merge.with, others),
                             merge.table,
                             mapping.apply(merge.source),
                             merge.branches,

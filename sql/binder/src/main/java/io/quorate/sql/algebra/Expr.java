@@ -87,7 +87,27 @@ public sealed interface Expr {
     record Correlated(int index, SqlType type) implements Leaf {}
 
     /// `$n`, with n from 0 here.
-    record Parameter(int index, SqlType type) implements Leaf {
+    ///
+    /// @param expected a typical value, for estimates only: the plan must be right for any other. Null if none is known
+    record Parameter(int index, SqlType type, @Nullable Constant expected) implements Leaf {
+        public Parameter(int index, SqlType type) {
+            this(index, type, null);
+        }
+
+        public Parameter expecting(@Nullable Object value) {
+            return new Parameter(index, type, new Constant(value, type));
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Parameter that && index == that.index && type.equals(that.type);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * index + type.hashCode();
+        }
+
         /// @param number from 1
         public static QuorateException undefined(int number) {
             return new QuorateException(

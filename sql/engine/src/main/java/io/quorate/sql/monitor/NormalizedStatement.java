@@ -109,7 +109,7 @@ public final class NormalizedStatement {
     private boolean isLiteral(Token token) {
         return switch (token.kind()) {
             case STRING, BINARY_STRING, HEX_STRING, INTEGER, DECIMAL -> true;
-            case IDENTIFIER -> inSettingValue;
+            case IDENTIFIER -> inSettingValue || namesSavepoint();
             case KEYWORD ->
                     inSettingValue
                             ? !token.is("default")
@@ -129,6 +129,14 @@ public final class NormalizedStatement {
                         && tokens.getFirst().is("alter")
                         && List.of("role", "user", "database").contains(tokens.get(1).text())
                         && tokens.stream().anyMatch(token -> token.is("set")));
+    }
+
+    /// Whether a name here is that of a savepoint. Some clients never use one twice.
+    private boolean namesSavepoint() {
+        return !tokens.isEmpty()
+                && (tokens.getFirst().is("savepoint")
+                        || tokens.getFirst().is("release")
+                        || tokens.getFirst().is("rollback"));
     }
 
     private boolean endsInIs() {

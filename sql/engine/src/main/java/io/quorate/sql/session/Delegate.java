@@ -110,10 +110,11 @@ final class Delegate implements AutoCloseable {
     /// The gateway's literals have the values that their text has now.
     private boolean readsAlike(StatementHandle handle) {
         return parts.statements()
-                .planner()
-                .genericPlanOf(handle, parts.session().schema())
-                .forwardability()
-                .readsAlike(parts.session().format());
+                        .planner()
+                        .genericPlanOf(handle, parts.session().schema())
+                        .forwardability()
+                        .readsAlike(parts.session().format())
+                && handle.readsAlike(parts.session().format());
     }
 
     /// After an error: a plan may no longer have the columns that it was prepared with.

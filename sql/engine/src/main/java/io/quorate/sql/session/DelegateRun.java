@@ -86,9 +86,6 @@ final class DelegateRun {
     private final List<Result> results = new ArrayList<>();
     private final List<Values> used = new ArrayList<>(0);
 
-    /// The statements that have run in this request, whose choice of plans is ahead of the gateway's.
-    private final List<StatementHandle> continued = new ArrayList<>(1);
-
     /// The table locks of the statements that succeeded; null unless the reply reports them.
     private final @Nullable Set<Lock> tableLocks;
 
@@ -229,7 +226,8 @@ final class DelegateRun {
         @Nullable Object[] values =
                 handle.parameters().isEmpty()
                         ? handle.literals()
-                        : RowBytes.read(handle.parameters(), 1, call.values()).next();
+                        : handle.values(
+                                RowBytes.read(handle.parameters(), 1, call.values()).next());
         PlanReport.Format explain = request.explain();
         Meter meter = explain == null ? null : new Meter(clock::nanos);
         RowStatement statement =
@@ -237,10 +235,7 @@ final class DelegateRun {
                         schema -> parts.statements().planner().planOf(handle, values, schema),
                         values,
                         meter);
-        if (!continued.contains(handle)) {
-            continued.add(handle);
-            handle.choice().continueFrom(call.customRuns());
-        }
+
         CustomRuns customRunsBefore = handle.choice().customRuns();
         PhysicalPlan plan = statement.planFor(parts.session().schema()).physical();
         List<SqlType> columns = RowBytes.typesOf(plan);

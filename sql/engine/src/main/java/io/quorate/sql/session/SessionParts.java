@@ -109,7 +109,8 @@ final class SessionParts implements AutoCloseable {
                         new StatementPlanner(
                                 services.binder(),
                                 services.planner(),
-                                services.env().clock(),
+                                services.env(),
+                                services.plans().budget(),
                                 session,
                                 memory));
         SessionRoutines routines = new SessionRoutines(session);

@@ -11,7 +11,6 @@ import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
-import io.quorate.sql.bind.scope.DeclaredParameters;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.internal.LockingSession;
@@ -227,9 +226,7 @@ public final class SqlSession
                     }
                     case Parsed parsed when parsed.alone() ->
                             prepareWhole(parsed.text(), parsed.statement(), CachedPlans.UNDECLARED);
-                    case Parsed parsed ->
-                            dispatcher.prepare(
-                                    parsed.text(), parsed.statement(), DeclaredParameters.NONE);
+                    case Parsed parsed -> preparePart(parsed);
                     default -> throw new IllegalArgumentException("a statement of another session");
                 };
         if (!handle.parameters().isEmpty()) {
@@ -281,6 +278,19 @@ public final class SqlSession
                     dispatcher.prepare(sql, inner, session.typesOf(parameterTypes)));
         }
         return prepared;
+    }
+
+    /// One of several statements of a script.
+    private StatementHandle preparePart(Parsed part) {
+        if (StatementKinds.hasPlan(part.statement())) {
+            transactions.block().requireUsable();
+            session.refreshSchema();
+            StatementHandle cached = cachedPlans.find(part.text(), CachedPlans.UNDECLARED);
+            if (cached != null) {
+                return cached;
+            }
+        }
+        return prepareWhole(part.text(), part.statement(), CachedPlans.UNDECLARED);
     }
 
     /// A statement that is all of its text, by which its plan can be cached.
@@ -341,7 +351,7 @@ public final class SqlSession
         @Nullable Object[] decoded =
                 ParameterValues.decode(handle.parameters(), values, binary, session.format());
         dispatcher.checkDomains(handle, decoded);
-        return decoded;
+        return handle.values(decoded);
     }
 
     /// A portal for a statement that the client itself sent, which counts in `pg_stat_statements`.

@@ -10,6 +10,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.metrics.Metrics;
 import io.quorate.raftstore.founding.ClusterEnv;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
@@ -28,9 +29,11 @@ import io.quorate.txn.api.TransactionManager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// A SQL engine over a [MemoryStore], in a cluster of one node that nobody else talks to.
 public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClient, Network {
@@ -38,6 +41,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
 
     private final MemoryStore store = new MemoryStore();
     private final NodeMemory memory;
+    private @Nullable Metrics metrics;
     private final Disk disk;
     private final Map<String, Handler<?, ?>> handlers = new ConcurrentHashMap<>();
     private long nextId = 16384;
@@ -75,6 +79,11 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
         clusterVersion = version;
     }
 
+    /// How often its newest engine has run the optimizer.
+    public long plansMade() {
+        return Objects.requireNonNull(metrics).counter("quorate_sql_plans_total").sum();
+    }
+
     public MemoryStore store() {
         return store;
     }
@@ -98,6 +107,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
                     throw new IllegalStateException(reason, cause);
                 };
         MachineEnv machine = MachineEnv.of(new NodeId(1), Path.of("no-files-are-kept"), this, halt);
+        metrics = machine.metrics();
         Env env =
                 new MachineEnv(
                         machine.node(),

@@ -4,6 +4,7 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
+import io.quorate.sql.exec.cache.CacheMap;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.RowRecheck;
 import io.quorate.sql.exec.expression.PlanCompiler;
@@ -31,7 +32,8 @@ public final class CompiledPlan {
     private final GatewayRuns gatewayRuns;
     private final PlanTriggers triggers;
     private final PlanLocks locks;
-    private final @Nullable PrunedPlans pruned;
+    private final CacheMap<Object, CompiledPlan> variants =
+            new CacheMap<>(variant -> variant.variants().clear());
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
     public CompiledPlan(PhysicalPlan physical) {
@@ -48,7 +50,7 @@ public final class CompiledPlan {
         this.reads = reads;
         this.privileges = privileges;
         this.physical = physical;
-        this.pruned = physical.pruning() == null ? null : new PrunedPlans(physical.pruning());
+
         this.forwardability = new Forwardability(physical);
         this.triggers = PlanTriggers.of(physical);
         this.locks = PlanLocks.of(physical, privileges);
@@ -64,9 +66,9 @@ public final class CompiledPlan {
         return physical;
     }
 
-    /// Null unless a run may need fewer partitions than the plan has.
-    public @Nullable PrunedPlans pruned() {
-        return pruned;
+    /// The plans for some classes of values, or for fewer partitions.
+    public CacheMap<Object, CompiledPlan> variants() {
+        return variants;
     }
 
     /// Another plan of the same bound statement.

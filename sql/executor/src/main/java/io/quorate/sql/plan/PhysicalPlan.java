@@ -6,12 +6,13 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// How a statement is executed, as immutable data. Valid for the schema version it was planned for.
 ///
 /// @param pruning null unless a run may need fewer partitions than the plan has
+/// @param byConstants null unless some values, as constants, would simplify the statement or make an index usable
+/// @param bySelectivity null unless values change its row estimates
 public record PhysicalPlan(
         Kind kind,
         PlanNode root,
@@ -21,7 +22,9 @@ public record PhysicalPlan(
         List<SqlType> parameterTypes,
         TableAccess access,
         Planning planning,
-        @Nullable RuntimePruning pruning) {
+        @Nullable RuntimePruning pruning,
+        @Nullable ValueDependence byConstants,
+        @Nullable ValueDependence bySelectivity) {
     /// @param cost the optimizer's estimate for one run; comparable between plans of one statement
     public record Planning(Path path, double cost) {
         /// For a part of a plan that another node made.
@@ -80,30 +83,6 @@ public record PhysicalPlan(
         };
     }
 
-    /// Whether another plan would be better for other parameters.
-    public boolean dependsOnValues() {
-        return ValueDependence.in(root);
-    }
-
-    /// Whether another plan of the same statement takes the same steps by the same indexes: then nothing is
-    /// lost where one of them knows the values and the other does not.
-    public boolean isLike(PhysicalPlan other) {
-        return isLike(root, other.root);
-    }
-
-    private static boolean isLike(PlanNode one, PlanNode other) {
-        List<PlanNode> inputs = partsOf(one);
-        List<PlanNode> others = partsOf(other);
-        boolean alike =
-                one.getClass() == other.getClass()
-                        && Objects.equals(indexOf(one), indexOf(other))
-                        && inputs.size() == others.size();
-        for (int i = 0; alike && i < inputs.size(); i++) {
-            alike = isLike(inputs.get(i), others.get(i));
-        }
-        return alike;
-    }
-
     /// Its inputs, and the common tables of a WITH.
     public static List<PlanNode> partsOf(PlanNode node) {
         if (!(node instanceof PlanNode.With with)) {
@@ -112,14 +91,6 @@ public record PhysicalPlan(
         List<PlanNode> parts = new ArrayList<>(node.inputs());
         with.tables().forEach(table -> parts.add(table.plan()));
         return parts;
-    }
-
-    private static @Nullable String indexOf(PlanNode node) {
-        return switch (node) {
-            case PlanNode.IndexScan scan -> scan.access().indexNames();
-            case PlanNode.LookupJoin join -> join.access().indexNames();
-            default -> null;
-        };
     }
 
     /// Whether a part of it changes rows that other parts may read.

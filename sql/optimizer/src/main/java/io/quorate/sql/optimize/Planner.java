@@ -6,7 +6,7 @@ import io.quorate.sql.algebra.BoundConversion;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.normalize.Parameters;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.optimize.range.KnownValues;
@@ -85,25 +85,20 @@ public final class Planner {
     ///
     /// @param values of its parameters, as in rows; the run needs them, too
     public PhysicalPlan plan(BoundStatement statement, @Nullable Object[] values) {
-        return plan(ParameterValues.put(statement, values));
+        return plan(Parameters.rewrite(statement, Parameters.constants(values)));
     }
 
     /// As [#plan(BoundStatement, Object[])], with only the partitions that the run needs.
     public PhysicalPlan plan(
             BoundStatement statement, @Nullable Object[] values, SessionFormat format) {
-        return planPruned(ParameterValues.put(statement, values), values, format);
+        return planPruned(
+                Parameters.rewrite(statement, Parameters.constants(values)), values, format);
     }
 
     /// Plans a statement for all runs that need the same partitions as this one.
     public PhysicalPlan planPruned(
             BoundStatement statement, @Nullable Object[] values, SessionFormat format) {
         return newStatement(KnownValues.ofRun(values, format)).plan(statement);
-    }
-
-    /// What it cost to make the plan, in the unit of its own cost.
-    public static double costOfMaking(PhysicalPlan plan) {
-        boolean fastPath = plan.planning().path() == PhysicalPlan.Path.FAST;
-        return CostModel.planning(plan.access().scanned().size(), fastPath).total();
     }
 
     /// Plans a table's generated columns.

@@ -15,6 +15,9 @@ import io.quorate.sql.optimize.normalize.QueryNormalizer;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.optimize.physical.operator.PlanBuilder;
+import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.rel.LogicalScan;
+import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.optimize.rel.ToCalcite;
 import io.quorate.sql.optimize.rewrite.GroupedQuery;
 import io.quorate.sql.optimize.rewrite.Rewriter;
@@ -24,13 +27,16 @@ import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.ScalarCompiler;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
 /// Plans the queries of one statement: its source, its subqueries and its lateral joins. Each is optimized by
@@ -44,6 +50,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     private final Map<Integer, Double> commonTableRows = new HashMap<>();
     private final Map<Rel, CostedPlan> laterals = new IdentityHashMap<>(2);
     private final Map<PlanNode, Cost> costs = new IdentityHashMap<>(2);
+    private final List<TableRead> reads = new ArrayList<>();
     private Cost totalCost = Cost.ZERO;
     private boolean usedCalcite;
 
@@ -73,6 +80,24 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
 
     ScalarCompiler compiler() {
         return builder.compiler();
+    }
+
+    Statistics statistics() {
+        return statistics;
+    }
+
+    /// The scans of the queries that Calcite has optimized so far, with their conditions.
+    List<TableRead> reads() {
+        return reads;
+    }
+
+    private RelNode noteReads(RelNode node) {
+        RelNode logical = Nodes.logical(node);
+        if (logical instanceof LogicalScan scan) {
+            reads.add(scan.read());
+        }
+        logical.getInputs().forEach(this::noteReads);
+        return node;
     }
 
     /// How the queries so far were planned, and what one run of each costs.
@@ -145,7 +170,10 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         Rewriter loaded = rewriter.get();
         try {
             return PlanSearch.cheapest(
-                    cluster -> loaded.rewrite(new ToCalcite(cluster, statistics).convert(query)),
+                    cluster ->
+                            noteReads(
+                                    loaded.rewrite(
+                                            new ToCalcite(cluster, statistics).convert(query))),
                     firstRowOnly,
                     rules,
                     this,

@@ -17,6 +17,8 @@ import io.quorate.sql.algebra.TableAccess;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.optimize.range.KnownValues;
 import io.quorate.sql.optimize.tree.TreeExpansion;
+import io.quorate.sql.optimize.variant.ConstantClasses;
+import io.quorate.sql.optimize.variant.SelectivityClasses;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
@@ -76,7 +78,9 @@ final class StatementPlanner {
                 statement.parameterTypes(),
                 trees.access(named),
                 queries.planning(),
-                trees.pruning(statement));
+                trees.pruning(statement),
+                ConstantClasses.of(statement, queries.reads()),
+                SelectivityClasses.of(statement, queries.reads(), queries.statistics()));
     }
 
     private PlanNode change(BoundStatement statement) {

@@ -258,6 +258,35 @@ class ForwardingTest {
         assertThat(rows).containsExactly(count);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"extended", "simple"})
+    void listsOfSeveralLengthsAreForwarded(String mode) throws Exception {
+        List<String> sums =
+                same(
+                        Map.of("preferQueryMode", mode),
+                        4,
+                        connection -> {
+                            List<String> seen = new ArrayList<>();
+                            for (int length = 2; length <= 5; length++) {
+                                try (PreparedStatement query =
+                                        connection.prepareStatement(
+                                                "SELECT sum(id) * "
+                                                        + length
+                                                        + " FROM items WHERE id IN (?"
+                                                        + ", ?".repeat(length - 1)
+                                                        + ") AND id > ?")) {
+                                    for (int i = 1; i <= length; i++) {
+                                        query.setInt(i, i);
+                                    }
+                                    query.setInt(length + 1, 1);
+                                    seen.addAll(Rows.all(query.executeQuery()));
+                                }
+                            }
+                            return seen;
+                        });
+        assertThat(sums).containsExactly("4", "15", "36", "70");
+    }
+
     @Test
     void computedValuesComeBack() throws Exception {
         same(

@@ -141,12 +141,12 @@ public final class InsertBinder {
     }
 
     /// A single row of VALUES may hold set-returning functions, like a select list.
-    private static Rel rowsOf(List<List<Expr>> rows, TableDescriptor table, int position) {
+    private Rel rowsOf(List<List<Expr>> rows, TableDescriptor table, int position) {
         if (rows.size() == 1 && rows.getFirst().stream().anyMatch(SetFunctions::occurIn)) {
             return SetFunctions.project(Rel.Values.ONE_ROW, rows.getFirst());
         }
         Selection.refuseSets(rows, "VALUES", position);
-        return new Rel.Values(tableTypes(table), rows);
+        return binding.literals().rows(new Rel.Values(tableTypes(table), rows), position);
     }
 
     private static List<SqlType> tableTypes(TableDescriptor table) {

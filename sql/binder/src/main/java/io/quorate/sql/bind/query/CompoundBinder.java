@@ -9,6 +9,7 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Compound;
@@ -20,7 +21,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Binds CASE, COALESCE, ARRAY[…] and the like, whose parts share a type.
@@ -65,7 +65,7 @@ final class CompoundBinder {
         return switch (compound) {
             case Compound.Case branches -> branches(branches);
             case Compound.Coalesce coalesce -> {
-                List<Expr> bound = closed(() -> expressions.bindAll(coalesce.arguments()));
+                List<Expr> bound = coalesced(coalesce.arguments());
                 List<Expr> children = common(bound, coalesce.arguments(), "COALESCE");
                 yield new Expr.Coalesce(children, typeOf(children));
             }
@@ -130,37 +130,44 @@ final class CompoundBinder {
         return coerced;
     }
 
-    /// As PostgreSQL does: first all conditions, then the results are brought to a common type. What the
-    /// literals of a condition decide alone is decided when the plan is made, so that it needs their
-    /// values.
+    /// As PostgreSQL does: first all conditions, then the results are brought to a common type.
     private Expr branches(Compound.Case expression) {
         Expression operand = expression.operand();
         return operand == null ? searched(expression) : branchesOf(expression, operand);
     }
 
-    private <T> T closed(Supplier<T> binding) {
-        return expressions.binding().literals().closed(binding);
+    /// `a = coalesce(1, a)` can use an index only once it is folded, which takes the literal's value.
+    private List<Expr> coalesced(List<Expression> arguments) {
+        Expression first =
+                arguments.getFirst() instanceof Expression.Cast cast
+                        ? cast.operand()
+                        : arguments.getFirst();
+        boolean folds =
+                first instanceof Expression.NumberLiteral
+                        || first instanceof Expression.StringLiteral;
+        return folds && expressions.place() == Place.WHERE
+                ? expressions.binding().literals().closed(() -> expressions.bindAll(arguments))
+                : expressions.bindAll(arguments);
     }
 
     private Expr searched(Compound.Case expression) {
         List<Expr> conditions = new ArrayList<>();
         for (Compound.When branch : expression.branches()) {
-            conditions.add(
-                    closed(() -> expressions.bindCondition(branch.condition(), "CASE/WHEN")));
+            conditions.add(expressions.bindCondition(branch.condition(), "CASE/WHEN"));
         }
         List<Expr> results = common(caseResults(expression), "CASE");
         return new Expr.Case(alternating(conditions, results), typeOf(results));
     }
 
     private Expr branchesOf(Compound.Case expression, Expression operand) {
-        Expr value = coercer.settled(closed(() -> expressions.bind(operand)), operand.position());
+        Expr value = coercer.settled(expressions.bind(operand), operand.position());
         List<Callee> equalities = new ArrayList<>();
         List<@Nullable Coercion> coercions = new ArrayList<>();
         List<Expr> candidates = new ArrayList<>();
         for (Compound.When branch : expression.branches()) {
             Expression condition = branch.condition();
             int position = condition.position();
-            Expr candidate = closed(() -> expressions.bind(condition));
+            Expr candidate = expressions.bind(condition);
             ResolvedOperator equality =
                     operators.resolve("=", value.type(), candidate.type(), position);
             equalities.add(Callee.of(equality));

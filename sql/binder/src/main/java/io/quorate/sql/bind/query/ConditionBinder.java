@@ -211,13 +211,7 @@ final class ConditionBinder {
         long before = binding.expressions();
         Expr operand = expressions.bind(list.operand());
         long operandSize = binding.expressions() - before;
-        List<Expr> values =
-                list.values().size() < Expr.InList.HASHED_SIZE
-                        ? expressions.bindAll(list.values())
-                        : expressions
-                                .binding()
-                                .literals()
-                                .closed(() -> expressions.bindAll(list.values()));
+        List<Expr> values = expressions.bindAll(list.values());
         List<SqlType> types = new ArrayList<>(List.of(operand.type()));
         values.forEach(value -> types.add(value.type()));
         SqlType common = CommonType.selectOrNull(types);

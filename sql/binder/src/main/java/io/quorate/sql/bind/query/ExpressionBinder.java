@@ -122,6 +122,7 @@ public final class ExpressionBinder {
         if (binding.exposesRowKeys()) {
             finished = RowKeyComparisons.checked(finished, binding);
         }
+        finished = binding.literals().array(finished);
         return Domains.fillsRow(bound)
                 ? new Domains(binding).filled(expression, finished)
                 : finished;

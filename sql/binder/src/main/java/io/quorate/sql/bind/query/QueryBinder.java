@@ -255,7 +255,8 @@ public final class QueryBinder {
                 rows.set(r, row);
             }
         }
-        return new BoundRel(new Rel.Values(types, rows), columns);
+        return new BoundRel(
+                binding.literals().rows(new Rel.Values(types, rows), values.position()), columns);
     }
 
     private SqlType commonType(List<SqlType> types, boolean settled, String context, int position) {
@@ -444,8 +445,7 @@ public final class QueryBinder {
         int position = expression.position();
         Scope rowless = Scope.empty(scope.closure(), scope.commonTables());
         ExpressionBinder expressions = new ExpressionBinder(binding, rowless, place);
-        // How many rows are wanted decides how they are looked for.
-        Expr bound = binding.literals().closed(() -> expressions.bind(expression));
+        Expr bound = expressions.bind(expression);
         Expr coerced = coercer.toOrNull(bound, SqlType.INT8, CastContext.ASSIGNMENT, position);
         if (coerced == null) {
             throw Errors.error(

@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.scope;
 
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SessionFormat;
@@ -8,24 +9,34 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.cast.TypedLiteral;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The literals of a statement that its plan leaves open, so that the plan serves every statement whose
-/// text differs in them alone. An open literal is bound as a parameter of the literal's type, numbered
-/// as the literals are.
+/// text differs in them alone. An open literal is bound as a parameter of the literal's type.
 ///
 /// What decides anything by its value while the statement is bound never gets here, and so stays
 /// closed: the 1 of ORDER BY 1, the 10 of varchar(10). Whoever keeps a plan must know it by those
-/// literals, too: [#holes()] has null for them. For one binding.
+/// literals, too: [#holeOf] is null for them. For one binding.
 public final class OpenLiterals {
-    private final int[] starts;
-    private final @Nullable Hole[] holes;
+    /// The indexes of parameters, by the offset of their literal.
+    private final Map<Integer, Integer> values = new HashMap<>();
+
+    /// The same for row counts, by the position of the keyword VALUES.
+    private final Map<Integer, Integer> rowCounts = new HashMap<>();
+
+    private final BitSet arrays = new BitSet(0);
+    private final Map<Integer, Hole> holes = new HashMap<>();
+    private final Set<Object> sessionTexts = new HashSet<>();
     private final List<TypedLiteral> typed = new ArrayList<>(0);
     private int closings;
-    private boolean readsSession;
+
     private boolean isAmbiguous;
 
     /// How a literal's value is read from its text.
@@ -33,7 +44,16 @@ public final class OpenLiterals {
     /// @param type of the parameter; unknown for a string that nothing gave a type
     /// @param negative whether a `-` before the digits belongs to a number
     /// @param coercion from the string; null for a number and where the type is unknown
-    public record Hole(SqlType type, boolean negative, @Nullable Coercion coercion) {
+    /// @param element null unless the parameter is an array of such literals, whose elements have this type
+    public record Hole(
+            SqlType type,
+            boolean negative,
+            @Nullable Coercion coercion,
+            @Nullable SqlType element) {
+        Hole(SqlType type, boolean negative, @Nullable Coercion coercion) {
+            this(type, negative, coercion, null);
+        }
+
         /// The value of a string. Throws what its type refuses it with.
         public @Nullable Object read(String text, SessionFormat format) {
             return coercion == null ? text : coercion.apply(text, format);
@@ -45,26 +65,44 @@ public final class OpenLiterals {
         }
     }
 
-    /// @param starts where those begin in the text that may be left open, in order
-    public OpenLiterals(int[] starts) {
-        this.starts = starts;
-        this.holes = new Hole[starts.length];
-    }
+    private OpenLiterals() {}
 
-    /// For a plan of its own.
+    /// Without open literals so far.
     public static OpenLiterals none() {
-        return new OpenLiterals(new int[0]);
+        return new OpenLiterals();
     }
 
-    /// One per literal; null where the plan depends on its value.
-    public @Nullable Hole[] holes() {
-        return holes.clone();
+    /// Has the literal at an offset of the text bound as the parameter with this index.
+    public void openValue(int start, int parameter) {
+        values.put(start, parameter);
+    }
+
+    /// Has the `ARRAY[…]` whose only element is at an offset bound as a parameter.
+    public void openArray(int start, int parameter) {
+        values.put(start, parameter);
+        arrays.set(parameter);
+    }
+
+    /// Has a parameter tell how many rows of the VALUES at a position count.
+    public void openRowCount(int position, int parameter) {
+        rowCounts.put(position, parameter);
+    }
+
+    /// Null where binding needed the value.
+    public @Nullable Hole holeOf(int parameter) {
+        Hole hole = holes.get(parameter);
+        return hole != null && arrays.get(parameter) && hole.element() == null ? null : hole;
     }
 
     /// Whether the bound statement is good for one session at one moment only, since a literal was read
     /// by its settings or by the clock: `'today'::date`.
     public boolean readsSession() {
-        return readsSession;
+        return !sessionTexts.isEmpty();
+    }
+
+    /// Whether a string is one of those behind [#readsSession].
+    public boolean wasReadBySession(String text) {
+        return sessionTexts.contains(text);
     }
 
     /// The literals behind [#readsSession], without the names of objects, which the schema and the search path decide.
@@ -72,9 +110,9 @@ public final class OpenLiterals {
         return List.copyOf(typed);
     }
 
-    /// Whether one literal was taken for values of two types.
-    public boolean isAmbiguous() {
-        return isAmbiguous;
+    /// False if a literal was read by the session or taken for two types, or a row count was not applied.
+    public boolean serveOtherTexts() {
+        return !isAmbiguous && !readsSession() && holes.keySet().containsAll(rowCounts.values());
     }
 
     /// Binds something whose literals decide how it is planned.
@@ -105,23 +143,49 @@ public final class OpenLiterals {
                 : opened(index, new Hole(SqlType.UNKNOWN, false, null), SqlType.UNKNOWN);
     }
 
-    private Expr opened(int index, Hole hole, SqlType type) {
-        if (holes[index] == null) {
-            holes[index] = hole;
+    /// The parameter for an open array; any other expression as it is.
+    public Expr array(Expr bound) {
+        if (bound instanceof Expr.ArrayOf(List<Expr> children, SqlType type)
+                && children.size() == 1
+                && children.getFirst() instanceof Expr.Parameter only
+                && arrays.get(only.index())
+                && !only.type().isArray()) {
+            holes.computeIfPresent(
+                    only.index(),
+                    (_, hole) -> new Hole(hole.type(), false, hole.coercion(), type.element()));
+            return new Expr.Parameter(only.index(), type);
         }
+        return bound;
+    }
+
+    /// The rows of the VALUES at a position, without those that only pad it.
+    public Rel rows(Rel.Values rows, int position) {
+        Integer index = rowCounts.get(position);
+        if (index == null || rows.types().contains(SqlType.UNKNOWN)) {
+            return rows;
+        }
+        holes.put(index, new Hole(SqlType.INT8, false, null));
+        return new Rel.Limit(
+                rows,
+                new Expr.Parameter(index, SqlType.INT8).expecting((long) rows.rows().size()),
+                null);
+    }
+
+    private Expr opened(int index, Hole hole, SqlType type) {
+        holes.putIfAbsent(index, hole);
         return new Expr.Parameter(index, type);
     }
 
     /// Whether the parameter is a literal of these and not one that the client numbered.
     public boolean has(Expr.Parameter parameter) {
-        return parameter.index() < holes.length;
+        return holes.containsKey(parameter.index());
     }
 
     /// A string's type is settled.
     public Expr settle(Expr.Parameter parameter, SqlType type, Coercion coercion) {
-        Hole before = holes[parameter.index()];
+        Hole before = holes.get(parameter.index());
         isAmbiguous |= before != null && before.coercion() != null && !before.type().equals(type);
-        holes[parameter.index()] = new Hole(type, false, coercion);
+        holes.put(parameter.index(), new Hole(type, false, coercion));
         return new Expr.Parameter(parameter.index(), type);
     }
 
@@ -131,7 +195,7 @@ public final class OpenLiterals {
     public void read(@Nullable Object text, Coercion coercion, Expr.Constant constant) {
         TypeKind kind = constant.type().kind();
         if (text != null && coercion.dependsOnSession() && !isPlain(kind)) {
-            readsSession = true;
+            sessionTexts.add(text);
             if (kind != TypeKind.OID) {
                 typed.add(new TypedLiteral(text, coercion, constant.value()));
             }
@@ -148,8 +212,6 @@ public final class OpenLiterals {
     }
 
     private int indexOf(int start) {
-        return closings > 0 || start == Expression.NOT_SENT
-                ? -1
-                : Arrays.binarySearch(starts, start);
+        return closings > 0 || values.isEmpty() ? -1 : values.getOrDefault(start, -1);
     }
 }

@@ -440,11 +440,8 @@ final class Body implements BodyRunner {
                     if (!bound.hasParametersOf(first)) {
                         throw SchemaPin.schemaChanged();
                     }
-                    CompiledPlan compiled =
-                            bound.planFor(
-                                    bodies.planner(),
-                                    session.settings().forStatements().planCacheMode(),
-                                    values);
+                    CompiledPlan compiled = bound.planFor(bodies.planner(), values);
+
                     requireFreshLiterals(bound);
                     if (transactions.starter().isDelegate()
                             && !compiled.forwardability().isSuited()) {

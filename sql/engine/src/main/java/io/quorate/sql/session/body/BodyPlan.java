@@ -18,7 +18,6 @@ import io.quorate.sql.nested.Variables.Variable;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Statement;
-import io.quorate.sql.session.plancache.PlanChoice;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.cast.TypedLiteral;
@@ -142,7 +141,7 @@ final class BodyPlan implements BodyStatement, BodyExpression {
         private final Variable[] used;
         private final List<TypedLiteral> literals;
         private final @Nullable Object[] shapes;
-        private final PlanChoice choice = new PlanChoice();
+
         private @Nullable CompiledPlan generic;
         private @Nullable SimpleExpression simple;
         private boolean isExamined;
@@ -214,16 +213,10 @@ final class BodyPlan implements BodyStatement, BodyExpression {
         }
 
         /// The plan for one run, if the session's role may run it.
-        ///
-        /// @param mode the value of `plan_cache_mode`
-        CompiledPlan planFor(StatementPlanner planner, String mode, @Nullable Object[] values) {
-            CompiledPlan plan = generic == null ? planner.compile(tree, recorded, null) : generic;
+        CompiledPlan planFor(StatementPlanner planner, @Nullable Object[] values) {
+            CompiledPlan plan = generic == null ? planner.compile(tree, recorded) : generic;
             generic = plan;
-            return choice.choose(
-                    mode,
-                    planner.authorize(plan),
-                    values,
-                    () -> planner.compile(tree, recorded, values));
+            return planner.planOf(plan, statement(), values);
         }
     }
 }

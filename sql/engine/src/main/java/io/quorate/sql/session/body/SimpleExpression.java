@@ -35,7 +35,7 @@ record SimpleExpression(
                 Exprs.rewrite(
                         outputs.getFirst(),
                         each ->
-                                each instanceof Expr.Parameter(int index, SqlType type)
+                                each instanceof Expr.Parameter(int index, SqlType type, _)
                                         ? reference(parameters[index], type)
                                         : each);
         return new SimpleExpression(

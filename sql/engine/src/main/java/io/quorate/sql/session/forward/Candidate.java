@@ -87,7 +87,7 @@ record Candidate(
 
     ForwardedResult resultOf(ForwardReply.Result result, NodeId node) {
         plan.forwardability().noteSuccess();
-        handle.choice().countForwarded(result.customRuns());
+        handle.choice().count(result.customRuns());
         return new ForwardedResult(
                 plan,
                 node,

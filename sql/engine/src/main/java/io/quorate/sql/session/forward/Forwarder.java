@@ -176,7 +176,11 @@ public final class Forwarder implements TransactionListener {
         }
         CompiledPlan generic = statements.planner().genericPlanOf(invocation.handle(), schema);
         CompiledPlan plan =
-                statements.planner().pruned(generic, invocation.handle(), invocation.values());
+                staysHere(generic, schema)
+                        ? generic
+                        : statements
+                                .planner()
+                                .variantOf(generic, invocation.handle(), invocation.values());
 
         ForwardedResult result = forward(invocation, plan, schema, standsAlone, explain);
         if (result == null && schema.temporaryNamespace() == null) {
@@ -184,6 +188,14 @@ public final class Forwarder implements TransactionListener {
             session.nestedTables().start();
         }
         return result;
+    }
+
+    /// True spares estimating the values twice.
+    private boolean staysHere(CompiledPlan generic, Schema schema) {
+        return generic.physical().bySelectivity() != null
+                && generic.physical().pruning() == null
+                && node.leaders().of(generic, schema) instanceof On(NodeId leader)
+                && leader.equals(node.env().node());
     }
 
     private @Nullable ForwardedResult forward(
@@ -439,13 +451,14 @@ public final class Forwarder implements TransactionListener {
         @Nullable Object[] values =
                 handle.parameters().isEmpty()
                         ? handle.literals()
-                        : ParameterValues.decode(
-                                handle.parameters(),
-                                upcoming.values(),
-                                upcoming.binary(),
-                                session.format());
+                        : handle.values(
+                                ParameterValues.decode(
+                                        handle.parameters(),
+                                        upcoming.values(),
+                                        upcoming.binary(),
+                                        session.format()));
         Invocation invocation = new Invocation(handle, values, upcoming.rowsMax());
-        CompiledPlan pruned = statements.planner().pruned(plan, handle, invocation.values());
+        CompiledPlan pruned = statements.planner().variantOf(plan, handle, invocation.values());
         return isWanted.test(pruned) ? batch.check(invocation, pruned) : null;
     }
 

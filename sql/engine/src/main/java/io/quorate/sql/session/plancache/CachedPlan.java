@@ -2,68 +2,37 @@ package io.quorate.sql.session.plancache;
 
 import io.quorate.sql.bind.scope.OpenLiterals.Hole;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.optimize.ShortScan;
 import io.quorate.sql.type.SessionFormat;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A plan that is found by a text, and what it was found by.
-public sealed interface CachedPlan {
-    CompiledPlan plan();
+/// A plan that is found by a text.
+///
+/// @param declared the type OIDs of the parameters, for a plan of one text alone. A shape includes them
+/// @param holes how each slot of the shape is read; null for a plan of one text alone
+/// @param bytes about what the plan takes on the heap
+/// @param queryId of the statements that it serves; 0 until one has run
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+public record CachedPlan(
+        CompiledPlan plan,
+        int @Nullable [] declared,
+        @Nullable Hole @Nullable [] holes,
+        long bytes,
+        AtomicLong queryId) {
+    public boolean isOfShape() {
+        return holes != null;
+    }
 
-    /// About what the plan takes on the heap.
-    long bytes();
-
-    /// Of the statements that it serves; 0 until one has run.
-    AtomicLong queryId();
-
-    /// The values for the plan's parameters. Throws what a type refuses a literal with.
+    /// Throws what a type refuses a literal with.
     ///
     /// @param text as it was when the plan was found
-    @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format);
-
-    /// Whether the plan is good enough for these values of its literals.
-    default boolean serves(@Nullable Object[] literals) {
-        return true;
+    public TextValues values(StatementText text, Supplier<SessionFormat> format) {
+        return holes == null ? TextValues.NONE : text.values(holes, format);
     }
 
-    /// For one text alone.
-    record OfText(CompiledPlan plan, long bytes, AtomicLong queryId) implements CachedPlan {
-        private static final @Nullable Object[] NO_LITERALS = {};
-
-        OfText(CompiledPlan plan, long bytes) {
-            this(plan, bytes, new AtomicLong());
-        }
-
-        @Override
-        public @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format) {
-            return NO_LITERALS;
-        }
-    }
-
-    /// For all texts that differ in some literals only, which are its parameters.
-    ///
-    /// @param dependsOnValues whether it serves only those values that make it a [ShortScan]
-    record OfShape(
-            CompiledPlan plan,
-            @Nullable Hole[] holes,
-            boolean dependsOnValues,
-            long bytes,
-            AtomicLong queryId)
-            implements CachedPlan {
-        OfShape(CompiledPlan plan, @Nullable Hole[] holes, long bytes) {
-            this(plan, holes, plan.physical().dependsOnValues(), bytes, new AtomicLong());
-        }
-
-        @Override
-        public boolean serves(@Nullable Object[] literals) {
-            return !dependsOnValues || ShortScan.serves(plan.physical(), literals);
-        }
-
-        @Override
-        public @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format) {
-            return text.values(holes, format);
-        }
+    boolean accepts(int @Nullable [] types) {
+        return declared == null || Arrays.equals(declared, types);
     }
 }

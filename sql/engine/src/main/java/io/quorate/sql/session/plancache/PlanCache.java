@@ -1,11 +1,13 @@
 package io.quorate.sql.session.plancache;
 
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.exec.cache.CacheBudget;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The plans of a node, by database and search path. When the plans that were added exceed its budget, it starts empty.
+/// The plans of a node, by database and search path.
 public final class PlanCache {
     /// Of pairs of database and search path; beyond it, all are forgotten.
     private static final int SPACES_MAX = 256;
@@ -14,12 +16,16 @@ public final class PlanCache {
     private static final int VERSIONS_PER_SWEEP = 32;
 
     private final ConcurrentHashMap<Key, PlanSpace> spaces = new ConcurrentHashMap<>();
-    private final long bytesMax;
-    private final AtomicLong addedBytes = new AtomicLong();
+    private final CacheBudget budget;
     private final AtomicLong sweptVersion = new AtomicLong();
 
-    public PlanCache(long bytesMax) {
-        this.bytesMax = bytesMax;
+    public PlanCache(HeapBudget heap) {
+        budget = new CacheBudget(heap.preparedPlans(), heap.planCacheBytesMax());
+    }
+
+    /// For these plans, and the variants of any plan.
+    public CacheBudget budget() {
+        return budget;
     }
 
     private record Key(long database, List<String> searchPath) {}
@@ -27,7 +33,6 @@ public final class PlanCache {
     /// @param schema the newest that the node knows, and nothing that only one session sees
     public PlanSpace space(Schema schema, List<String> searchPath) {
         if (spaces.size() > SPACES_MAX) {
-            clear();
             for (Key key : spaces.keySet()) {
                 PlanSpace removed = spaces.remove(key);
                 if (removed != null) {
@@ -45,20 +50,7 @@ public final class PlanCache {
                 new Key(schema.databaseOid(), searchPath),
                 (_, space) ->
                         space == null
-                                ? new PlanSpace(schema, searchPath, this::added)
+                                ? new PlanSpace(schema, searchPath, budget)
                                 : space.in(schema));
-    }
-
-    private void added(long bytes) {
-        if (addedBytes.addAndGet(bytes) > bytesMax) {
-            clear();
-            addedBytes.addAndGet(bytes);
-        }
-    }
-
-    /// Empties the spaces in place, since idle sessions refer to them.
-    private void clear() {
-        addedBytes.set(0);
-        spaces.values().forEach(PlanSpace::clear);
     }
 }

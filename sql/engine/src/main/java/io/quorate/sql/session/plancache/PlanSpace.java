@@ -1,25 +1,24 @@
 package io.quorate.sql.session.plancache;
 
-import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.OpenLiterals.Hole;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.optimize.ShortScan;
+import io.quorate.sql.exec.cache.CacheBudget;
+import io.quorate.sql.exec.cache.CacheMap;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import java.util.function.LongConsumer;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The plans that are valid for one schema and search path. For all sessions that have both. The spaces of a database's
 /// versions share their entries, and each skips those that do not hold in its schema.
 public final class PlanSpace {
-    private static final int PLANS_MAX = 1024;
-    private static final int SHAPES_MAX = 4096;
 
     /// A plan without its expressions.
     private static final int PLAN_BYTES = 2 << 10;
@@ -27,28 +26,33 @@ public final class PlanSpace {
     /// Larger plans, such as those with large folded constants, are not cached.
     private static final int PLAN_BYTES_MAX = 1 << 20;
 
-    private static final int KEY_BYTES = 128;
+    private static final int SHAPE_BYTES = 256;
 
-    private final LongConsumer added;
+    private final CacheBudget budget;
     private final AtomicBoolean isRetired;
     private final Schema schema;
     private final List<String> searchPath;
-    private final RecentMap<String, PlanVariants> byText;
-    private final RecentMap<TextKey, Shape> shapes;
+    private final CacheMap<String, PlanVariants> byText;
+    private final CacheMap<TextKey, Shape> shapes;
 
-    /// @param added is told the bytes of each entry before it is added
-    PlanSpace(Schema schema, List<String> searchPath, LongConsumer added) {
-        this.added = added;
+    /// Plans the SQL of a shape in a session.
+    public interface ShapePlanner {
+        /// Binds it, and returns the step that optimizes it. Null if it cannot stand for the text that was sent.
+        @Nullable Supplier<CompiledPlan> bind(String sql, int[] declared, OpenLiterals literals);
+    }
+
+    PlanSpace(Schema schema, List<String> searchPath, CacheBudget budget) {
+        this.budget = budget;
         this.schema = schema;
         this.searchPath = searchPath;
         isRetired = new AtomicBoolean();
-        byText = new RecentMap<>(PLANS_MAX);
-        shapes = new RecentMap<>(SHAPES_MAX);
+        byText = new CacheMap<>(PlanVariants::evict);
+        shapes = new CacheMap<>(shape -> shape.plans.clear());
     }
 
     private PlanSpace(Schema schema, PlanSpace other) {
         this.schema = schema;
-        added = other.added;
+        budget = other.budget;
         searchPath = other.searchPath;
         isRetired = other.isRetired;
         byText = other.byText;
@@ -73,139 +77,128 @@ public final class PlanSpace {
 
     /// The plan for a text; null where there is none. Makes no object.
     ///
+    /// @param declared the type OIDs of the parameters, 0 where the statement decides
     /// @param text takes `sql` apart
-    public @Nullable CachedPlan find(String sql, StatementText text, Principal role) {
-        CachedPlan same = findSame(sql, role);
-        if (same != null) {
-            return same;
+    public @Nullable CachedPlan find(
+            String sql, int[] declared, StatementText text, Principal role) {
+        PlanVariants same = sql.length() > TextKey.LENGTH_MAX ? null : byText.get(sql);
+        CachedPlan found = same == null ? null : same.find(schema, role, declared);
+        if (found != null || !text.take(sql, declared)) {
+            return found;
         }
-        return text.take(sql)
-                        && text.literals() > 0
-                        && shapes.get(text.rest()) instanceof Shape.Known known
-                ? valid(known.plans().get(text.closedTexts(known.holes())), role)
+        Shape shape = shapes.get(text.shape());
+        TextKey closed = shape == null ? null : text.closedTexts(shape.open);
+        PlanVariants alike = shape == null || closed == null ? null : shape.plans.get(closed);
+        return alike == null ? null : alike.find(schema, role, declared);
+    }
+
+    /// Makes and keeps a plan for the shape of a text that was bound without errors. Null for the first text of a shape, and
+    /// where the plan needs the text itself.
+    ///
+    /// @param literals and `reads` are those of the text's own binding
+    public @Nullable CachedPlan learnShape(
+            StatementText text, OpenLiterals literals, SchemaReads reads, ShapePlanner planner) {
+        Shape shape = shapes.get(text.shape());
+        if (shape == null) {
+            put(text, new Shape(text));
+            return null;
+        }
+        SchemaReads refusal = shape.refusal;
+        if ((refusal != null && refusal.holdIn(schema))
+                || (shape.isFirst(text) && admits(text.sql(), literals))) {
+            return null;
+        }
+        for (BitSet open : shape.candidatesFor(text, literals)) {
+            CachedPlan plan = planWith(open, text, planner);
+            TextKey closed = text.closedTexts(open);
+            if (plan != null && closed != null) {
+                if (plan.bytes() > PLAN_BYTES_MAX) {
+                    break;
+                }
+                if (!open.equals(shape.open)) {
+                    shape.plans.clear();
+                    shape = new Shape(shape, open);
+                    put(text, shape);
+                }
+                put(shape.plans, closed.copy(), closed.length, plan);
+                return plan;
+            }
+        }
+        shape.refusal = reads;
+        return null;
+    }
+
+    /// @param open loses the slots whose values the binder needs
+    private static @Nullable CachedPlan planWith(
+            BitSet open, StatementText text, ShapePlanner planner) {
+        ValueSlots slots = text.slots();
+        ShapeText general = new ShapeText(text, open);
+        OpenLiterals literals = general.literals();
+        Supplier<CompiledPlan> planning = planner.bind(general.sql(), general.declared(), literals);
+        if (planning == null) {
+            return null;
+        }
+        @Nullable Hole[] holes = new Hole[slots.count];
+        BitSet needed = new BitSet();
+        for (int slot = 0; slot < holes.length; slot++) {
+            holes[slot] = literals.holeOf(text.firstValue() + slot);
+            if (holes[slot] == null && open.get(slot)) {
+                needed.set(slots.column(slot));
+            }
+        }
+        if (!needed.isEmpty()) {
+            open.andNot(Shape.inColumns(slots, needed));
+            return planWith(open, text, planner);
+        }
+        return literals.serveOtherTexts()
+                ? new CachedPlan(planning.get(), null, holes, planBytes(), new AtomicLong())
                 : null;
     }
 
-    private @Nullable CachedPlan valid(@Nullable PlanVariants known, Principal role) {
-        return known == null ? null : known.find(schema, role);
-    }
-
-    /// Remembers the plan that was made for a text.
-    ///
-    /// @param literals those of the plan's binding, none of them open
-    /// @param planner plans the same statement anew with some of its literals open
-    public void learn(
-            String sql,
-            StatementText text,
-            Principal role,
-            CompiledPlan plan,
-            OpenLiterals literals,
-            Function<OpenLiterals, CompiledPlan> planner) {
-        if (!text.take(sql) || text.literals() == 0) {
-            learnSame(sql, plan, literals);
-            return;
-        }
-        Shape shape = shapes.get(text.rest());
-        if (shape == null || !shape.holdsIn(schema)) {
-            added.accept(KEY_BYTES + 2L * sql.length());
-            shapes.put(text.rest().copy(), new Shape.Seen());
-        } else if (shape instanceof Shape.Refused || hasPlan(shape, text, role)) {
-            learnSame(sql, plan, literals);
-        } else if (admits(sql)) {
-            shapes.put(text.rest().copy(), opened(shape, text, plan, planner));
+    /// Keeps a plan for one text alone.
+    public void learnText(String sql, int[] declared, CompiledPlan plan, OpenLiterals literals) {
+        if (admits(sql, literals) && planBytes() <= PLAN_BYTES_MAX) {
+            put(
+                    byText,
+                    sql,
+                    sql.length(),
+                    new CachedPlan(plan, declared.clone(), null, planBytes(), new AtomicLong()));
         }
     }
 
-    /// If so, that plan does not serve the text's values.
-    private boolean hasPlan(Shape shape, StatementText text, Principal role) {
-        return shape instanceof Shape.Known known
-                && valid(known.plans().get(text.closedTexts(known.holes())), role) != null;
+    private static boolean admits(String sql, OpenLiterals literals) {
+        return !literals.readsSession() && sql.length() <= TextKey.LENGTH_MAX;
     }
 
-    /// The plan that [#learnSame] was given with the key.
-    public @Nullable CachedPlan findSame(String key, Principal role) {
-        return valid(byText.get(key), role);
+    private void put(StatementText text, Shape shape) {
+        long bytes =
+                SHAPE_BYTES + 2L * text.shape().length + (long) Integer.BYTES * text.slots().count;
+        shapes.put(text.shape().copy(), shape, bytes, budget);
     }
 
-    /// Remembers a plan for one text alone.
-    ///
-    /// @param key the text, or one that no text is equal to
-    public void learnSame(String key, CompiledPlan plan, OpenLiterals literals) {
-        if (!literals.readsSession() && key.length() <= StatementText.LENGTH_MAX && admits(key)) {
-            byText.put(
-                    key,
-                    PlanVariants.of(
-                            new CachedPlan.OfText(plan, planBytes()), byText.get(key), schema));
-        }
+    private <K> void put(CacheMap<K, PlanVariants> map, K key, int keyLength, CachedPlan plan) {
+        PlanVariants plans = PlanVariants.of(plan, map.get(key), schema);
+        map.put(key, plans, 2L * keyLength + plans.bytes(), budget);
     }
 
     void removeOutdated() {
         byText.removeIf(known -> known.areOutdatedIn(schema));
+        shapes.forEach(shape -> shape.plans.removeIf(known -> known.areOutdatedIn(schema)));
         shapes.removeIf(shape -> {
-            if (shape instanceof Shape.Known known) {
-                known.plans().removeIf(each -> each.areOutdatedIn(schema));
-            }
-            return !shape.holdsIn(schema);
+            SchemaReads reads = shape.refusal;
+            return reads != null && !reads.holdIn(schema);
         });
     }
 
-    void clear() {
-        byText.clear();
-        shapes.clear();
-    }
-
-    /// The cache no longer counts this space; sessions look for another.
+    /// Empties it; sessions look for another.
     void retire() {
         isRetired.set(true);
-    }
-
-    private boolean admits(String key) {
-        long bytes = planBytes();
-        if (bytes > PLAN_BYTES_MAX) {
-            return false;
-        }
-        added.accept(bytes + KEY_BYTES + 2L * key.length());
-        return true;
+        byText.clear();
+        shapes.clear();
     }
 
     /// Of the plan that this thread made last.
     public static long planBytes() {
         return PLAN_BYTES + StatementMemory.planBytes();
-    }
-
-    private Shape opened(
-            Shape before,
-            StatementText text,
-            CompiledPlan plan,
-            Function<OpenLiterals, CompiledPlan> planner) {
-        OpenLiterals literals = new OpenLiterals(text.literalStarts());
-        CompiledPlan open;
-        try {
-            open = planner.apply(literals);
-        } catch (QuorateException refused) {
-            Cancellation.check();
-            // Such as GROUP BY a + 1, which is the a + 1 of the select list only where both are 1.
-            return new Shape.Refused(plan.reads());
-        }
-        @Nullable Hole[] holes = literals.holes();
-        Shape.Known known =
-                before instanceof Shape.Known k ? k : new Shape.Known(holes, plan.reads());
-        if (literals.isAmbiguous()
-                || literals.readsSession()
-                || !known.leavesOpen(holes)
-                || !open.physical().isLike(plan.physical())
-                || (open.physical().dependsOnValues() && !ShortScan.mayServe(open.physical()))
-                || !open.physical().columns().equals(plan.physical().columns())) {
-            return new Shape.Refused(plan.reads());
-        }
-        TextKey closed = text.closedTexts(holes).copy();
-        known.plans()
-                .put(
-                        closed,
-                        PlanVariants.of(
-                                new CachedPlan.OfShape(open, holes, planBytes()),
-                                known.plans().get(closed),
-                                schema));
-        return known;
     }
 }

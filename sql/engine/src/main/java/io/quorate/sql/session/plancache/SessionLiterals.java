@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// may run long after they were read.
 public final class SessionLiterals {
     private final String sql;
+    private final int[] declared;
     private final @Nullable Hole[] holes;
     private final @Nullable Object[] values;
 
@@ -21,10 +22,12 @@ public final class SessionLiterals {
 
     private SessionLiterals(
             String sql,
+            int[] declared,
             @Nullable Hole[] holes,
             @Nullable Object[] values,
             @Nullable Schema schema) {
         this.sql = sql;
+        this.declared = declared;
         this.holes = holes;
         this.values = values;
         this.schema = schema == null ? null : new WeakReference<>(schema);
@@ -32,13 +35,14 @@ public final class SessionLiterals {
 
     /// Null if the text alone decides the values.
     public static @Nullable SessionLiterals of(
-            String sql, CachedPlan plan, @Nullable Object[] values, Schema schema) {
-        if (!(plan instanceof CachedPlan.OfShape shape)) {
+            String sql, int[] declared, CachedPlan plan, @Nullable Object[] values, Schema schema) {
+        @Nullable Hole[] holes = plan.holes();
+        if (holes == null) {
             return null;
         }
         boolean readsSession = false;
         boolean readsNames = false;
-        for (Hole hole : shape.holes()) {
+        for (Hole hole : holes) {
             if (hole != null && hole.readsSession()) {
                 readsSession = true;
                 readsNames |=
@@ -49,7 +53,7 @@ public final class SessionLiterals {
             }
         }
         return readsSession
-                ? new SessionLiterals(sql, shape.holes(), values, readsNames ? schema : null)
+                ? new SessionLiterals(sql, declared, holes, values, readsNames ? schema : null)
                 : null;
     }
 
@@ -62,7 +66,8 @@ public final class SessionLiterals {
     public boolean readAlike(SessionFormat format) {
         StatementText text = new StatementText();
         try {
-            return text.take(sql) && Arrays.equals(values, text.values(holes, () -> format));
+            return text.take(sql, declared)
+                    && Arrays.equals(values, text.values(holes, () -> format).literals());
         } catch (QuorateException refused) {
             Cancellation.check();
             return false;

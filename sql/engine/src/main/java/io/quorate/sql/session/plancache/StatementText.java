@@ -1,322 +1,192 @@
 package io.quorate.sql.session.plancache;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.bind.scope.OpenLiterals.Hole;
+import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.sql.type.numeric.Numeric;
-import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a text apart into its literals and the rest, in one pass and without making anything: a
-/// statement that is known costs no more. The rest has a mark in the place of each literal, which also
-/// says what kind it is: a number that fits in four bytes, in eight, any other number, a string.
+/// A statement's text, taken apart into its shape and its values. For one thread, which reuses it.
 ///
-/// The rules are those of [io.quorate.sql.parse.lex.Lexer], of which this pass knows the common ones. A
-/// text with anything else, such as comments, `E'…'`, `$$…$$` or parameters, is refused, and costs what
-/// it always did. For one thread.
+/// The plan of a shape takes the client's parameters, followed by one value for each slot. So a plan that is made from the text
+/// itself, after a schema change, can run with the same values.
 public final class StatementText {
-    /// Longer texts are seldom sent twice.
-    static final int LENGTH_MAX = 4096;
+    private static final int LENGTH_MAX = 256 << 10;
+    private static final int[] UNDECLARED = {};
 
-    private static final int LITERALS_MAX = 256;
-    private static final char INT4 = 1;
-    private static final char INT8 = 2;
-    private static final char NUMERIC = 3;
-    private static final char STRING = 4;
+    private final TokenScanner tokens = new TokenScanner();
+    private final ShapeScanner scanner = new ShapeScanner(tokens);
+    private final ValueSlots slots = tokens.slots;
+    private final TextKey closed = new TextKey();
+    private int[] declared = UNDECLARED;
+    private int firstValue;
+    private boolean hasListedParameters;
 
-    /// Marks and other characters below this one stand in no text that is taken.
-    private static final char FIRST_TAKEN = '\t';
-
-    // 0 is what goes into the key as it is.
-    private static final byte NAME = 1;
-    private static final byte DIGIT = 2;
-    private static final byte SPECIAL = 3;
-    private static final byte[] CLASSES = classes();
-    private static final boolean[] PARTS = parts();
-
-    /// Numbers of so many digits fit in eight bytes whatever the digits.
-    private static final int INT8_DIGITS = 18;
-
-    private static final long INT4_MAX = Integer.MAX_VALUE;
-
-    // These grow to what the session's texts ask for.
-    private char[] source = new char[256];
-    private final TextKey rest = new TextKey(256);
-    private final TextKey closed = new TextKey(32);
-    private int[] starts = new int[8];
-    private int[] ends = new int[8];
-    private int count;
-    private int at;
-    private int length;
-    private int keptUpTo;
-
-    private static byte[] classes() {
-        byte[] classes = new byte[128];
-        Arrays.fill(classes, 'a', 'z' + 1, NAME);
-        Arrays.fill(classes, 'A', 'Z' + 1, NAME);
-        Arrays.fill(classes, '0', '9' + 1, DIGIT);
-        classes['_'] = NAME;
-        for (char special : "'\"$-/.".toCharArray()) {
-            classes[special] = SPECIAL;
-        }
-        Arrays.fill(classes, 0, FIRST_TAKEN, SPECIAL);
-        return classes;
-    }
-
-    private static boolean[] parts() {
-        boolean[] parts = new boolean[128];
-        for (int c = 0; c < 128; c++) {
-            parts[c] = CLASSES[c] == NAME || CLASSES[c] == DIGIT || c == '$';
-        }
-        return parts;
-    }
-
-    /// Whether the text could be taken; what the other methods say is about the last one that was.
-    public boolean take(String sql) {
-        length = sql.length();
-        if (length > LENGTH_MAX) {
+    /// Whether the text has a shape. The other methods are about the last text, if it had one.
+    ///
+    /// @param types the type OIDs of the parameters, 0 where the statement decides
+    public boolean take(String sql, int[] types) {
+        if (sql.length() > LENGTH_MAX) {
             return false;
         }
-        if (length > source.length) {
-            int size = Math.min(LENGTH_MAX, 2 * length);
-            source = new char[size];
-            rest.characters = new char[size];
-        }
-        sql.getChars(0, length, source, 0);
-        at = 0;
-        count = 0;
-        rest.clear();
-        keptUpTo = 0;
-        boolean taken = true;
-        while (taken && at < length) {
-            char c = source[at];
-            switch (classOf(c)) {
-                case NAME -> taken = name();
-                case DIGIT -> taken = number();
-                case SPECIAL -> taken = special(c);
-                default -> at++;
+        declared = types;
+        tokens.start(sql, types, true);
+        boolean isTaken = scanner.scan();
+        if (tokens.isOutOfSequence || (isTaken && tokens.parameters < types.length)) {
+            tokens.start(sql, types, false);
+            isTaken = scanner.scan();
+            tokens.key.add(Marks.DECLARED);
+            for (int oid : types) {
+                tokens.key.addNumber(oid);
             }
         }
-        keepUpTo(length);
-        rest.close();
-        return taken;
-    }
-
-    private static byte classOf(char c) {
-        return c < 128 ? CLASSES[c] : NAME;
-    }
-
-    /// What lies between the last literal and `end` belongs to the rest.
-    private void keepUpTo(int end) {
-        int more = end - keptUpTo;
-        System.arraycopy(source, keptUpTo, rest.characters, rest.length, more);
-        rest.length += more;
-        keptUpTo = end;
-    }
-
-    private char peek(int ahead) {
-        return at + ahead < length ? source[at + ahead] : ' ';
-    }
-
-    private boolean name() {
-        int start = at;
-        int end = start + 1;
-        while (end < length && isNamePart(source[end])) {
-            end++;
-        }
-        at = end;
-        // E'…', U&'…' and the like.
-        boolean isPrefix = at - start == 1 && (source[start] | 0x20) == 'u' && peek(0) == '&';
-        return peek(0) != '\'' && !isPrefix;
-    }
-
-    private static boolean isNamePart(char c) {
-        return c >= 128 || PARTS[c];
-    }
-
-    private boolean special(char c) {
-        switch (c) {
-            case '\'':
-                return string();
-            case '"':
-                return quotedName();
-            case '.':
-                if (classOf(peek(1)) == DIGIT) {
-                    return number();
-                }
-                if (peek(1) == '.') {
-                    return false;
-                }
-                break;
-            case '-':
-                if (peek(1) == '-') {
-                    return false;
-                }
-                break;
-            case '/':
-                if (peek(1) == '*') {
-                    return false;
-                }
-                break;
-            default:
-                return false;
-        }
-        at++;
-        return true;
-    }
-
-    private boolean quotedName() {
-        do {
-            at++;
-        } while (at < length && source[at] != '"' && source[at] >= FIRST_TAKEN);
-        if (at == length || source[at] != '"') {
-            return false;
-        }
-        at++;
-        // A doubled quote goes on as another name would: the marks stand apart all the same.
-        return true;
-    }
-
-    private boolean number() {
-        int start = at;
-        long value = skipDigits();
-        boolean isInteger = true;
-        if (peek(0) == '.') {
-            if (peek(1) == '.') {
-                return false;
+        tokens.key.close();
+        int parameterSlots = 0;
+        hasListedParameters = false;
+        for (int slot = 0; tokens.parameters > 0 && slot < slots.count; slot++) {
+            if (slots.kind(slot) == Marks.PARAMETER) {
+                parameterSlots++;
+                hasListedParameters |= slots.column(slot) != slot;
             }
-            isInteger = false;
-            at++;
-            skipDigits();
         }
-        if ((peek(0) | 0x20) == 'e') {
-            int sign = peek(1) == '+' || peek(1) == '-' ? 1 : 0;
-            isInteger = false;
-            at += 1 + sign;
-            if (classOf(peek(0)) != DIGIT) {
-                return false;
-            }
-            skipDigits();
-        }
-        if (isNamePart(peek(0))) {
-            return false;
-        }
-        if (!isInteger) {
-            return literal(NUMERIC, start, at);
-        }
-        if (at - start > INT8_DIGITS || value == INT4_MAX + 1) {
-            // Its type depends on the sign before it: it stays in the rest.
-            return true;
-        }
-        return literal(value <= INT4_MAX ? INT4 : INT8, start, at);
+        firstValue = Math.max(parameterSlots, Math.max(tokens.parameters, types.length));
+        return isTaken && !tokens.key.hasOverflowed();
     }
 
-    /// The number that they make, where it fits in eight bytes.
-    private long skipDigits() {
-        long value = 0;
-        while (at < length && classOf(source[at]) == DIGIT) {
-            value = 10 * value + (source[at++] - '0');
-        }
-        return value;
+    /// Drops the reference to the text.
+    public void release() {
+        declared = UNDECLARED;
+        tokens.start("", UNDECLARED, true);
     }
 
-    private boolean string() {
-        int start = at++;
-        while (at < length && (source[at] != '\'' || peek(1) == '\'')) {
-            at += source[at] == '\'' ? 2 : 1;
-        }
-        if (at >= length) {
-            return false;
-        }
-        at++;
-        int end = at;
-        // A string behind a line break is part of this one.
-        int next = at;
-        while (next < length && source[next] <= ' ') {
-            next++;
-        }
-        return (next == at || next == length || source[next] != '\'')
-                && literal(STRING, start, end);
+    /// The same for all statements of a shape, whatever the lengths of their lists.
+    public static String withoutLists(String sql) {
+        StatementText text = new StatementText();
+        return text.take(sql, UNDECLARED) ? new ShapeText(text, null).sql() : sql;
     }
 
-    private boolean literal(char mark, int start, int end) {
-        if (count == LITERALS_MAX) {
-            return false;
-        }
-        if (count == starts.length) {
-            starts = Arrays.copyOf(starts, 2 * count);
-            ends = Arrays.copyOf(ends, 2 * count);
-        }
-        starts[count] = start;
-        ends[count++] = end;
-        keepUpTo(start);
-        rest.characters[rest.length++] = mark;
-        keptUpTo = end;
-        return true;
+    String sql() {
+        return tokens.sql;
     }
 
-    /// How many literals there are.
-    public int literals() {
-        return count;
+    int[] declared() {
+        return declared;
     }
 
-    /// Where they begin, in order.
-    public int[] literalStarts() {
-        return Arrays.copyOf(starts, count);
+    TextKey shape() {
+        return tokens.key;
     }
 
-    /// Good until the next text is taken.
-    TextKey rest() {
-        return rest;
+    ValueSlots slots() {
+        return slots;
     }
 
-    /// The texts of those literals that a plan has no hole for. Good until it is asked for again.
-    TextKey closedTexts(@Nullable Hole[] holes) {
+    /// The index of the first slot among the values of a plan.
+    int firstValue() {
+        return firstValue;
+    }
+
+    /// Whether the numbers of parameters vary within the shape, so that a plan reads them from their slots.
+    boolean hasListedParameters() {
+        return hasListedParameters;
+    }
+
+    /// Empty for a slot that is no literal.
+    String textOf(int slot) {
+        return slots.isLiteral(slot) ? sql().substring(slots.start(slot), slots.end(slot)) : "";
+    }
+
+    /// The texts of the literals that are not open; null if they are too long. Good until the next call.
+    @Nullable TextKey closedTexts(BitSet open) {
         closed.clear();
-        for (int i = 0; i < count; i++) {
-            if (holes[i] == null) {
-                closed.add(source, starts[i], ends[i]);
+        for (int slot = open.nextClearBit(0);
+                slot < slots.count;
+                slot = open.nextClearBit(slot + 1)) {
+            if (slots.isLiteral(slot)) {
+                closed.addNumber(slots.end(slot) - slots.start(slot));
+                closed.add(sql(), slots.start(slot), slots.end(slot));
             }
         }
         closed.close();
-        return closed;
+        return closed.hasOverflowed() ? null : closed;
     }
 
-    /// The values of the literals, null for those without a hole. Throws what a type refuses one with.
-    @Nullable Object[] values(@Nullable Hole[] holes, Supplier<SessionFormat> format) {
-        @Nullable Object[] values = new Object[count];
-        for (int i = 0; i < count; i++) {
-            Hole hole = holes[i];
+    /// Whether the slot is such a string, or an array with one.
+    boolean hasString(int slot, Predicate<String> test) {
+        if (slots.kind(slot) != Marks.ARRAY) {
+            return slots.kind(slot) == Marks.STRING && test.test(string(slots, slot));
+        }
+        ValueSlots all = scanner.elements;
+        return IntStream.range(all.firstFrom(slots.start(slot)), all.firstFrom(slots.end(slot)))
+                .anyMatch(each -> all.kind(each) == Marks.STRING && test.test(string(all, each)));
+    }
+
+    /// Throws what a type refuses a literal with.
+    ///
+    /// @param holes by slot; null for one that the plan does not read from the text
+    TextValues values(@Nullable Hole[] holes, Supplier<SessionFormat> format) {
+        @Nullable Object[] values = new Object[firstValue + slots.count];
+        int[] parameters = hasListedParameters ? new int[values.length] : null;
+        for (int slot = 0; slot < slots.count; slot++) {
+            Hole hole = holes[slot];
             if (hole != null) {
-                values[i] = value(i, hole, format);
+                values[firstValue + slot] =
+                        slots.isPadding(slot)
+                                ? values[firstValue + slots.column(slot)]
+                                : value(slots, slot, hole, format);
+            } else if (parameters != null && slots.kind(slot) == Marks.PARAMETER) {
+                parameters[firstValue + slot] = slots.number(slot) + 1;
             }
         }
-        return values;
+        return new TextValues(values, parameters);
     }
 
-    private @Nullable Object value(int index, Hole hole, Supplier<SessionFormat> format) {
-        int start = starts[index];
-        int end = ends[index];
-        if (source[start] == '\'') {
-            String text = new String(source, start + 1, end - start - 2);
-            return hole.read(text.indexOf('\'') < 0 ? text : text.replace("''", "'"), format.get());
-        }
-        if (!hole.type().sameTypeAs(SqlType.NUMERIC)) {
-            long value = 0;
-            for (int i = start; i < end; i++) {
-                value = 10 * value + (source[i] - '0');
+    private @Nullable Object value(
+            ValueSlots from, int slot, Hole hole, Supplier<SessionFormat> format) {
+        int start = from.start(slot);
+        int end = from.end(slot);
+        return switch (from.kind(slot)) {
+            case Marks.NULL -> null;
+            case Marks.VALUES -> (long) from.number(slot);
+            case Marks.BOOLEAN -> (sql().charAt(start) | 0x20) == 't';
+            case Marks.STRING -> hole.read(string(from, slot), format.get());
+            case Marks.ARRAY -> {
+                int first = scanner.elements.firstFrom(start);
+                @Nullable Object[] elements = new Object[scanner.elements.firstFrom(end) - first];
+                for (int i = 0; i < elements.length; i++) {
+                    elements[i] = value(scanner.elements, first + i, hole, format);
+                }
+                yield SqlArray.of(
+                        Check.present(hole.element(), "it was bound as an array"), elements);
             }
-            return hole.negative() ? -value : value;
+            default -> {
+                if (hole.type().kind() != TypeKind.NUMERIC) {
+                    long value = Long.parseLong(sql(), start, end, 10);
+                    yield hole.negative() ? -value : value;
+                }
+                String digits = sql().substring(start, end);
+                yield TypeText.decode(
+                        SqlType.NUMERIC,
+                        hole.negative() ? "-" + digits : digits,
+                        SessionFormat.DEFAULT);
+            }
+        };
+    }
+
+    private String string(ValueSlots from, int slot) {
+        int start = from.start(slot);
+        if (sql().charAt(start) != '\'') {
+            return new Lexer(sql().substring(start, from.end(slot))).next().text();
         }
-        String digits = new String(source, start, end - start);
-        Numeric value =
-                (Numeric)
-                        TypeText.decode(
-                                SqlType.NUMERIC,
-                                hole.negative() ? "-" + digits : digits,
-                                SessionFormat.DEFAULT);
-        return value;
+        String text = sql().substring(start + 1, from.end(slot) - 1);
+        return text.indexOf('\'') < 0 ? text : text.replace("''", "'");
     }
 }

@@ -6,12 +6,23 @@ import org.jspecify.annotations.Nullable;
 /// Characters to look something up by. One belongs to a [StatementText], which writes into it anew for
 /// every text; maps hold copies.
 final class TextKey {
+    static final int LENGTH_MAX = 16 << 10;
+
+    /// The characters that a number takes.
+    static final int NUMBER_LENGTH = 3;
+
+    private static final int DIGIT_BITS = 11;
+
+    /// Keeps the digits of numbers apart from [Marks].
+    private static final int ZERO = 1 << DIGIT_BITS;
+
     char[] characters;
     int length;
-    int hash;
+    private int hash;
+    private boolean hasOverflowed;
 
-    TextKey(int most) {
-        characters = new char[most];
+    TextKey() {
+        characters = new char[128];
     }
 
     private TextKey(TextKey other) {
@@ -20,20 +31,79 @@ final class TextKey {
         hash = other.hash;
     }
 
-    /// Makes it empty.
     void clear() {
         length = 0;
+        hasOverflowed = false;
     }
 
-    /// Adds a text and its end, which makes a list of them unlike any other list.
-    void add(char[] source, int start, int end) {
-        int behind = length + end - start + 1;
-        if (behind > characters.length) {
-            characters = Arrays.copyOf(characters, 2 * behind);
+    /// Whether something was left out for lack of room, so that the key must not be used.
+    boolean hasOverflowed() {
+        return hasOverflowed;
+    }
+
+    /// A space if it is empty.
+    char last() {
+        return length == 0 ? ' ' : characters[length - 1];
+    }
+
+    void add(char character) {
+        if (reserve(1)) {
+            characters[length++] = character;
         }
-        System.arraycopy(source, start, characters, length, end - start);
-        characters[behind - 1] = (char) (end - start);
-        length = behind;
+    }
+
+    void add(String source, int start, int end) {
+        if (reserve(end - start)) {
+            source.getChars(start, end, characters, length);
+            length += end - start;
+        }
+    }
+
+    void addNumber(int number) {
+        if (reserve(NUMBER_LENGTH)) {
+            setNumber(length, number);
+            length += NUMBER_LENGTH;
+        }
+    }
+
+    void setNumber(int at, int number) {
+        for (int i = 0; i < NUMBER_LENGTH; i++) {
+            characters[at + i] = (char) (ZERO + (number >>> (i * DIGIT_BITS) & (ZERO - 1)));
+        }
+    }
+
+    int numberAt(int at) {
+        int number = 0;
+        for (int i = 0; i < NUMBER_LENGTH; i++) {
+            number |= (characters[at + i] - ZERO) << (i * DIGIT_BITS);
+        }
+        return number;
+    }
+
+    /// Removes a space at the end.
+    void trim() {
+        if (length > 0 && last() == ' ') {
+            length--;
+        }
+    }
+
+    /// Moves the characters from `tail` on into the place of those from `start` to `end`.
+    void replaceWithTail(int start, int end, int tail) {
+        char[] moved = Arrays.copyOfRange(characters, tail, length);
+        System.arraycopy(characters, end, characters, start + moved.length, tail - end);
+        System.arraycopy(moved, 0, characters, start, moved.length);
+        length -= end - start;
+    }
+
+    private boolean reserve(int more) {
+        if (length + more > characters.length) {
+            if (length + more > LENGTH_MAX) {
+                hasOverflowed = true;
+                return false;
+            }
+            characters = Arrays.copyOf(characters, Math.min(LENGTH_MAX, 2 * (length + more)));
+        }
+        return true;
     }
 
     /// To be called when it is complete. The hash is that of the characters as String has it, made four of them

@@ -4,6 +4,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.optimize.option.StageChoice;
@@ -11,10 +12,9 @@ import io.quorate.sql.session.plancache.CachedPlan;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.plancache.PlanSpace;
 import io.quorate.sql.session.plancache.StatementText;
+import io.quorate.sql.session.plancache.TextValues;
 import io.quorate.sql.session.state.SessionScope;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The plans that a session finds by the texts it is sent. A session that sees another schema than the
@@ -76,13 +76,14 @@ public final class CachedPlans {
         if (same != null && same.space() == space && same.sql().equals(sql)) {
             return same.script();
         }
-        CachedPlan plan = space.find(sql, text, session.principal());
-        StatementHandle handle = handle(sql, UNDECLARED, plan);
+        StatementHandle handle = find(space, sql, UNDECLARED);
         if (handle == null) {
             return null;
         }
         List<ScriptStatement> script = List.of(handle);
-        if (plan instanceof CachedPlan.OfText
+        CachedPlan plan = handle.known();
+        if (plan != null
+                && !plan.isOfShape()
                 && plan.bytes() <= REPEATED_BYTES_MAX
                 && !plan.plan().privileges().policies().dependOnRole()) {
             repeated[place] = new Repeated(space, sql, script);
@@ -93,67 +94,59 @@ public final class CachedPlans {
     /// @param declared the type OIDs of the parameters, 0 where the statement decides
     public @Nullable StatementHandle find(String sql, int[] declared) {
         PlanSpace space = space();
-        if (space == null) {
-            return null;
-        }
-        CachedPlan known =
-                isDeclared(declared)
-                        ? space.findSame(key(sql, declared), session.principal())
-                        : space.find(sql, text, session.principal());
-        return handle(sql, declared, known);
+        return space == null ? null : find(space, sql, declared);
     }
 
-    /// Null where no plan is known for its values, and where a literal is refused by its type: the error is that of whoever
+    private @Nullable StatementHandle find(PlanSpace space, String sql, int[] declared) {
+        try {
+            return handle(sql, declared, space.find(sql, declared, text, session.principal()));
+        } finally {
+            text.release();
+        }
+    }
+
+    /// Null where no plan is known, and where a literal is refused by its type: the error is that of whoever
     /// plans the statement.
     private @Nullable StatementHandle handle(
             String sql, int[] declared, @Nullable CachedPlan known) {
-        if (known == null) {
+        // Literals that are parameters of the plan would be subject to plan_cache_mode.
+        if (known == null
+                || (known.isOfShape()
+                        && !known.plan().physical().parameterTypes().isEmpty()
+                        && !session.settings().forStatements().planCacheMode().equals("auto"))) {
             return null;
         }
-        @Nullable Object[] literals;
+        TextValues values;
         try {
-            literals = known.literals(text, session::format);
+            values = known.values(text, session::format);
         } catch (QuorateException refused) {
             return null;
         }
-        if (!known.serves(literals)) {
-            return null;
-        }
-        return StatementHandle.ofKnown(session, sql, session.typesOf(declared), known, literals);
+        return StatementHandle.ofKnown(session, sql, declared, known, values);
     }
 
-    /// Remembers the plan that was made for a text.
-    ///
-    /// @param literals those of the plan's binding, none of them open
-    /// @param planner plans the same statement anew with some of its literals open
-    void learn(
+    /// The statement with the plan that [PlanSpace#learnShape] makes; null if it makes none.
+    @Nullable StatementHandle learnShape(
             String sql,
             int[] declared,
-            CompiledPlan plan,
             OpenLiterals literals,
-            Function<OpenLiterals, CompiledPlan> planner) {
+            SchemaReads reads,
+            PlanSpace.ShapePlanner planner) {
         PlanSpace space = space();
-        if (space == null) {
-            return;
-        }
-        if (isDeclared(declared)) {
-            space.learnSame(key(sql, declared), plan, literals);
-        } else {
-            space.learn(sql, text, session.principal(), plan, literals, planner);
+        try {
+            return space == null || !text.take(sql, declared)
+                    ? null
+                    : handle(sql, declared, space.learnShape(text, literals, reads, planner));
+        } finally {
+            text.release();
         }
     }
 
-    private static boolean isDeclared(int[] declared) {
-        for (int oid : declared) {
-            if (oid != 0) {
-                return true;
-            }
+    /// See [PlanSpace#learnText].
+    void learnText(String sql, int[] declared, CompiledPlan plan, OpenLiterals literals) {
+        PlanSpace space = space();
+        if (space != null) {
+            space.learnText(sql, declared, plan, literals);
         }
-        return false;
-    }
-
-    /// No text begins like this.
-    private static String key(String sql, int[] declared) {
-        return '\0' + Arrays.toString(declared) + sql;
     }
 }

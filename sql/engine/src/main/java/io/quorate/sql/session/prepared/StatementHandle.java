@@ -18,6 +18,8 @@ import io.quorate.sql.session.plancache.CachedPlan;
 import io.quorate.sql.session.plancache.PlanChoice;
 import io.quorate.sql.session.plancache.PlanSpace;
 import io.quorate.sql.session.plancache.SessionLiterals;
+import io.quorate.sql.session.plancache.StatementText;
+import io.quorate.sql.session.plancache.TextValues;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -29,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// A prepared statement: its tree and, for one that reads or changes rows, the plan made for the last
 /// schema it met.
 public final class StatementHandle implements Prepared, ScriptStatement {
-    private static final @Nullable Object[] NO_LITERALS = {};
 
     // Read from the text when first asked for.
     private @Nullable Statement statement;
@@ -37,7 +38,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     private DeclaredParameters declaredTypes;
     private final boolean returnsRows;
     private List<ResultColumn> columns;
-    private final @Nullable Object[] literals;
+    private final TextValues literals;
     private @Nullable CachedPlan known;
 
     /// Null unless the plan takes `literals` that depend on the session.
@@ -73,7 +74,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     /// 0 until it is asked for.
     private long queryId;
 
-    /// How long its first plan took; -1 once that is reported, or if the plan came from the cache.
+    /// How long planning took; -1 once that is reported, or if the plan came from the cache.
     private long planningNanos = -1;
 
     /// A dropped plan serves again while something else, such as the plan cache, keeps it alive.
@@ -94,7 +95,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
                         plan.physical().returnsRows(),
                         columnsOf(session, plan.physical().columns()),
                         null,
-                        NO_LITERALS);
+                        TextValues.NONE);
         handle.planned(plan, session.searchPath());
         return handle;
     }
@@ -105,9 +106,10 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     static StatementHandle ofKnown(
             SessionScope session,
             String text,
-            DeclaredParameters declaredTypes,
+            int[] declared,
             CachedPlan known,
-            @Nullable Object[] literals) {
+            TextValues literals) {
+        DeclaredParameters declaredTypes = session.typesOf(declared);
         CompiledPlan plan = known.plan();
         StatementHandle handle =
                 new StatementHandle(
@@ -120,7 +122,10 @@ public final class StatementHandle implements Prepared, ScriptStatement {
                         literals);
         handle.planned(plan, session.searchPath());
         handle.planBytes = known.bytes();
-        handle.sessionLiterals = SessionLiterals.of(text, known, literals, session.schema());
+        handle.sessionLiterals =
+                SessionLiterals.of(text, declared, known, literals.literals(), session.schema());
+        handle.parameterTypes =
+                literals.parameterTypes(handle.parameterTypes, declaredTypes.types());
         return handle;
     }
 
@@ -137,12 +142,12 @@ public final class StatementHandle implements Prepared, ScriptStatement {
                 columns != null,
                 columns == null ? List.of() : columnsOf(session, columns),
                 null,
-                NO_LITERALS);
+                TextValues.NONE);
     }
 
     public static StatementHandle empty() {
         return new StatementHandle(
-                null, "", DeclaredParameters.NONE, false, List.of(), null, NO_LITERALS);
+                null, "", DeclaredParameters.NONE, false, List.of(), null, TextValues.NONE);
     }
 
     private StatementHandle(
@@ -152,7 +157,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
             boolean returnsRows,
             List<ResultColumn> columns,
             @Nullable CachedPlan known,
-            @Nullable Object[] literals) {
+            TextValues literals) {
         this.statement = statement;
         this.text = text;
         this.declaredTypes = declaredTypes;
@@ -284,7 +289,12 @@ public final class StatementHandle implements Prepared, ScriptStatement {
 
     /// The values of a plan that leaves literals open.
     public @Nullable Object[] literals() {
-        return literals;
+        return literals.literals();
+    }
+
+    /// The values for its plan, given those of its parameters, which stay the first ones.
+    public @Nullable Object[] values(@Nullable Object[] parameters) {
+        return literals.with(parameters);
     }
 
     /// Whether its text still stands for [#literals].
@@ -319,7 +329,9 @@ public final class StatementHandle implements Prepared, ScriptStatement {
             queryId = known.queryId().get();
         }
         if (queryId == 0) {
-            queryId = new NormalizedStatement(text).queryId();
+            queryId =
+                    new NormalizedStatement(hasPlan ? StatementText.withoutLists(text) : text)
+                            .queryId();
             if (known != null) {
                 known.queryId().set(queryId);
             }
@@ -328,8 +340,13 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     }
 
     StatementHandle plannedIn(long nanos) {
-        planningNanos = nanos;
+        planningNanos = Math.max(0, planningNanos) + nanos;
         return this;
+    }
+
+    /// Whether a plan was made for it since [#takePlanningNanos].
+    public boolean wasPlanned() {
+        return planningNanos >= 0;
     }
 
     public long takePlanningNanos() {

@@ -4,9 +4,11 @@ import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Clock;
+import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.AppliedPolicies;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.algebra.BoundStatement;
@@ -23,17 +25,22 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.exec.PrunedPlans;
+import io.quorate.sql.exec.cache.CacheBudget;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.build.Statements;
+import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
+import io.quorate.sql.session.plancache.PlanSpace;
 import io.quorate.sql.session.plancache.RecordedNames;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SessionFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,11 +52,20 @@ import org.slf4j.LoggerFactory;
 public final class StatementPlanner {
     private static final Logger log = LoggerFactory.getLogger(StatementPlanner.class);
 
+    /// Counts the runs of the optimizer.
+    private static final String PLANS = "quorate_sql_plans_total";
+
     private final Binder binder;
     private final Planner planner;
     private final Clock clock;
     private final SessionScope session;
     private final SessionMemory memory;
+    private final LongAdder plansMade;
+    private final ValuePlans valuePlans;
+
+    // The runs of the optimizer in this session, and their time.
+    private long optimizations;
+    private long optimizingNanos;
 
     /// See [#withVariables].
     private @Nullable Variables inlined;
@@ -57,23 +73,28 @@ public final class StatementPlanner {
     public StatementPlanner(
             Binder binder,
             Planner planner,
-            Clock clock,
+            Env env,
+            CacheBudget budget,
             SessionScope session,
             SessionMemory memory) {
         this.binder = binder;
         this.planner = planner;
-        this.clock = clock;
+        clock = env.clock();
+        plansMade = env.metrics().counter(PLANS);
+        valuePlans = new ValuePlans(session, budget, this::variant);
         this.session = session;
         this.memory = memory;
     }
 
     public StatementHandle prepare(
             String text, Statement statement, DeclaredParameters declaredTypes) {
-        return prepare(
-                text,
-                statement,
-                declaredTypes,
-                schema -> planUnchecked(statement, schema, declaredTypes));
+        return timed(schema ->
+                StatementHandle.ofRows(
+                        session,
+                        statement,
+                        text,
+                        declaredTypes,
+                        planUnchecked(statement, schema, declaredTypes)));
     }
 
     /// Prepares a statement that is all of its text, and offers its plan to the cache.
@@ -82,82 +103,120 @@ public final class StatementPlanner {
     public StatementHandle prepareAndCache(
             String sql, Statement statement, int[] declared, CachedPlans cache) {
         DeclaredParameters types = session.typesOf(declared);
-        return prepare(
-                sql,
-                statement,
-                types,
-                schema -> {
-                    OpenLiterals literals = OpenLiterals.none();
-                    CompiledPlan plan = plan(statement, schema, types, literals);
-                    cache.learn(
+        return timed(schema -> {
+            OpenLiterals literals = OpenLiterals.none();
+            Recorded<Binder.Bound> own = bind(statement, schema, types, literals);
+            long boundBytes = StatementMemory.planBytes();
+            StatementHandle shared =
+                    cache.learnShape(
                             sql,
                             declared,
-                            plan,
                             literals,
-                            open -> plan(statement, schema, types, open));
-                    return plan;
-                });
+                            own.reads(),
+                            shapePlanner(own.result().statement(), schema));
+            if (shared != null) {
+                return shared;
+            }
+            memory.statement().plan().resize(boundBytes);
+            CompiledPlan plan = compile(statement, own);
+            plan.forwardability().setLiterals(literals.typed());
+            cache.learnText(sql, declared, plan, literals);
+            return StatementHandle.ofRows(session, statement, sql, types, plan);
+        });
     }
 
-    private StatementHandle prepare(
-            String text,
-            Statement statement,
-            DeclaredParameters declaredTypes,
-            Function<Schema, CompiledPlan> planning) {
+    private PlanSpace.ShapePlanner shapePlanner(BoundStatement own, Schema schema) {
+        return (sql, declared, literals) -> {
+            try {
+                Statement tree = Parser.parseScript(sql).getFirst().statement();
+                Recorded<Binder.Bound> bound =
+                        bind(tree, schema, session.typesOf(declared), literals);
+                return bound.result().statement().columns().equals(own.columns())
+                        ? () -> compile(tree, bound)
+                        : null;
+            } catch (QuorateException needsValues) {
+                // The text itself was bound, so the error comes from leaving literals open.
+                Cancellation.check();
+                return null;
+            }
+        };
+    }
+
+    private StatementHandle timed(Function<Schema, StatementHandle> planning) {
         session.transactions().block().requireUsable();
         session.refreshSchema();
-        Schema schema = session.schema();
         long beganNanos = clock.nanos();
-        CompiledPlan plan = planning.apply(schema);
-        return StatementHandle.ofRows(session, statement, text, declaredTypes, plan)
-                .plannedIn(clock.nanos() - beganNanos);
+        return planning.apply(session.schema()).plannedIn(clock.nanos() - beganNanos);
     }
 
     /// The plan for one run, if the session's role may run it.
     ///
-    /// @param values of the parameters, or of the literals that the plan leaves open
+    /// @param values as [StatementHandle#values] gives them
     public CompiledPlan planOf(StatementHandle handle, @Nullable Object[] values, Schema schema) {
-        CompiledPlan generic = pruned(authorize(genericPlanOf(handle, schema)), handle, values);
-
-        return handle.choice()
-                .choose(
-                        session.settings().forStatements().planCacheMode(),
-                        generic,
-                        values,
-                        () ->
-                                planning(
-                                        handle.statement(),
-                                        () ->
-                                                generic.variant(
-                                                        planner()
-                                                                .plan(
-                                                                        boundOf(handle, schema),
-                                                                        values,
-                                                                        session.format()))));
+        CompiledPlan generic = authorize(genericPlanOf(handle, schema));
+        ValuePlans.Chosen chosen = choose(generic, handle, values, () -> boundOf(handle, schema));
+        handle.choice()
+                .count(
+                        chosen.isCustom()
+                                ? new CustomRuns(1, chosen.plan().physical().planning().cost())
+                                : CustomRuns.NONE);
+        return chosen.plan();
     }
 
-    /// A generic plan of the handle, without the partitions that a run with these values does not need.
-    public CompiledPlan pruned(
-            CompiledPlan generic, StatementHandle handle, @Nullable Object[] values) {
+    /// As [#planOf], for a statement of a routine.
+    public CompiledPlan planOf(
+            CompiledPlan generic, BoundStatement statement, @Nullable Object[] values) {
+        return choose(authorize(generic), values, () -> statement).plan();
+    }
 
-        PrunedPlans variants = generic.pruned();
-        if (variants == null) {
-            return generic;
+    /// The cached variant of a generic plan for these values, which tells what a run will read and lock.
+    public CompiledPlan variantOf(
+            CompiledPlan generic, StatementHandle handle, @Nullable Object[] values) {
+        return choose(generic, handle, values, null).plan();
+    }
+
+    private ValuePlans.Chosen choose(
+            CompiledPlan generic,
+            StatementHandle handle,
+            @Nullable Object[] values,
+            @Nullable Supplier<BoundStatement> bound) {
+        long before = optimizations;
+        long nanosBefore = optimizingNanos;
+        ValuePlans.Chosen chosen = choose(generic, values, bound);
+        if (optimizations > before) {
+            handle.plannedIn(optimizingNanos - nanosBefore);
         }
-        SessionFormat format = session.format();
-        return Objects.requireNonNullElse(
-                variants.find(
-                        values,
-                        format,
-                        bound ->
-                                planning(
-                                        handle.statement(),
-                                        () ->
-                                                generic.variant(
-                                                        planner()
-                                                                .planPruned(
-                                                                        bound, values, format)))),
-                generic);
+        return chosen;
+    }
+
+    /// @param bound null if no plan is to be made for this run alone
+    private ValuePlans.Chosen choose(
+            CompiledPlan generic,
+            @Nullable Object[] values,
+            @Nullable Supplier<BoundStatement> bound) {
+        String mode = session.settings().forStatements().planCacheMode();
+        if (mode.equals("auto") || generic.physical().parameterTypes().isEmpty()) {
+            return valuePlans.choose(generic, values);
+        }
+        if (bound == null || mode.equals("force_generic_plan")) {
+            return new ValuePlans.Chosen(valuePlans.pruned(generic, values), false);
+        }
+        BoundStatement statement = bound.get();
+        return new ValuePlans.Chosen(
+                variant(generic, each -> each.plan(statement, values, session.format())), true);
+    }
+
+    private CompiledPlan variant(CompiledPlan generic, Function<Planner, PhysicalPlan> how) {
+        return optimizing(generic.physical().root(), () -> generic.variant(how.apply(planner())));
+    }
+
+    private CompiledPlan optimizing(Object statement, Supplier<CompiledPlan> work) {
+        long beganNanos = clock.nanos();
+        plansMade.increment();
+        optimizations++;
+        CompiledPlan plan = planning(statement, work);
+        optimizingNanos += clock.nanos() - beganNanos;
+        return plan;
     }
 
     /// The plan for all values: the handle's own unless something that it depends on has changed.
@@ -167,6 +226,7 @@ public final class StatementPlanner {
         if (known != null) {
             return known;
         }
+        long beganNanos = clock.nanos();
         CompiledPlan plan = planUnchecked(handle.statement(), schema, declaredOf(handle));
         List<OutputColumn> columns = plan.physical().columns();
         if (!handle.hasColumns(columns)
@@ -177,6 +237,7 @@ public final class StatementPlanner {
                     .withRoutine("RevalidateCachedQuery");
         }
         handle.planned(plan, session.searchPath());
+        handle.plannedIn(clock.nanos() - beganNanos);
         return plan;
     }
 
@@ -203,8 +264,7 @@ public final class StatementPlanner {
                                     schema,
                                     (_, context) ->
                                             binder.bindParameterChecks(
-                                                    handle.settledTypes(), context)),
-                            null);
+                                                    handle.settledTypes(), context)));
             handle.parameterChecks(plan);
         }
         return authorize(plan);
@@ -233,14 +293,16 @@ public final class StatementPlanner {
                                                 context.searchPath(),
                                                 context.format()),
                                         List.of(),
-                                        OpenLiterals.none())),
-                null);
+                                        OpenLiterals.none())));
     }
 
     /// A plan that is authorized before each run.
     private CompiledPlan planUnchecked(
             Statement statement, Schema schema, DeclaredParameters declaredTypes) {
-        return plan(statement, schema, declaredTypes, OpenLiterals.none());
+        OpenLiterals literals = OpenLiterals.none();
+        CompiledPlan plan = compile(statement, bind(statement, schema, declaredTypes, literals));
+        plan.forwardability().setLiterals(literals.typed());
+        return plan;
     }
 
     /// Throws unless the session's role may run the plan. At an old snapshot it needs the privileges then too.
@@ -273,17 +335,6 @@ public final class StatementPlanner {
             handle.bound(bound);
         }
         return bound;
-    }
-
-    private CompiledPlan plan(
-            Statement statement,
-            Schema schema,
-            DeclaredParameters declaredTypes,
-            OpenLiterals literals) {
-        CompiledPlan plan =
-                compile(statement, bind(statement, schema, declaredTypes, literals), null);
-        plan.forwardability().setLiterals(literals.typed());
-        return plan;
     }
 
     private Recorded<Binder.Bound> bind(
@@ -326,20 +377,13 @@ public final class StatementPlanner {
     }
 
     /// Plans a statement that the caller has bound.
-    ///
-    /// @param values null for the generic plan
-    public CompiledPlan compile(
-            Statement statement,
-            Recorded<Binder.Bound> recorded,
-            @Nullable Object @Nullable [] values) {
+    public CompiledPlan compile(Statement statement, Recorded<Binder.Bound> recorded) {
         Binder.Bound bound = recorded.result();
-        return planning(
+        return optimizing(
                 statement,
                 () ->
                         new CompiledPlan(
-                                values == null
-                                        ? planner().plan(bound.statement())
-                                        : planner().plan(bound.statement(), values),
+                                planner().plan(bound.statement()),
                                 bound.privileges(),
                                 recorded.reads()));
     }
@@ -374,7 +418,7 @@ public final class StatementPlanner {
     }
 
     /// Planning changes nothing, so a bug there fails only this statement.
-    private static <T> T planning(Statement statement, Supplier<T> work) {
+    private static <T> T planning(Object statement, Supplier<T> work) {
         try {
             T made = work.get();
             // After a cancel, constants may be left unfolded, and such a plan must not be cached.

@@ -238,13 +238,10 @@ final class Explanations {
                     : "custom, made for these values";
         }
         CachedPlan known = handle.known();
-        if (known == null) {
+        if (known == null || handle.wasPlanned()) {
             return "made anew";
         }
-        return switch (known) {
-            case CachedPlan.OfText _ -> "known by its text";
-            case CachedPlan.OfShape _ -> "known by its text without literals";
-        };
+        return known.isOfShape() ? "known by its text without literals" : "known by its text";
     }
 
     private static String text(Object value) {

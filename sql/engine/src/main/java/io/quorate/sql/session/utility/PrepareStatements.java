@@ -117,7 +117,7 @@ final class PrepareStatements {
             RowStatement checks = domainChecks(handle, values);
             firstRow(checks, values, runner.admitChild(context, checks, false));
         }
-        return values;
+        return handle.values(values);
     }
 
     /// Fits the values of a Bind message to their domains, and throws if one is refused, whether or not the statement uses it.

@@ -146,10 +146,10 @@ final class CachedPlansTest {
                     .isEqualTo("known by its text without literals");
             assertThat(source(session, "select * from u where a between 1 and 900"))
                     .isEqualTo("made anew");
-            assertThat(source(session, "select * from u where a between 800 and 900"))
+            assertThat(source(session, "select * from u where a between 1 and 800"))
                     .isEqualTo("known by its text without literals");
             assertThat(sourceOfFourth(session, "select * from u where a > "))
-                    .isEqualTo("made anew");
+                    .isEqualTo("known by its text without literals");
         }
     }
 

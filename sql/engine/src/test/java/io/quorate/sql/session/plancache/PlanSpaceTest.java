@@ -3,6 +3,7 @@ package io.quorate.sql.session.plancache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Metrics;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 final class PlanSpaceTest {
     private static final List<String> PATH = List.of("public");
+    private static final int[] UNDECLARED = {};
     private static final String QUERY = "select relname from pg_class where relnatts > %d limit %d";
 
     private final Schema schema =
@@ -33,13 +35,22 @@ final class PlanSpaceTest {
                     1,
                     SchemaObjects.NONE,
                     new SystemCatalog(new Metrics(), Functions.builtin()).views());
-    private final PlanSpace space = new PlanCache(1 << 24).space(schema, PATH);
+    private final HeapBudget heap = new HeapBudget(1 << 29);
+    private final PlanSpace space = new PlanCache(heap).space(schema, PATH);
     private final Principal role = Principal.of(space.schema(), RoleDirectory.SUPERUSER);
     private final StatementText text = new StatementText();
 
     private void plan(String sql) {
         OpenLiterals literals = OpenLiterals.none();
-        space.learn(sql, text, role, plan(sql, literals), literals, open -> plan(sql, open));
+        assertThat(text.take(sql, UNDECLARED)).isTrue();
+        space.learnShape(
+                text,
+                literals,
+                plan(sql, literals).reads(),
+                (general, _, open) -> {
+                    CompiledPlan plan = plan(general, open);
+                    return () -> plan;
+                });
     }
 
     private CompiledPlan plan(String sql, OpenLiterals literals) {
@@ -58,8 +69,8 @@ final class PlanSpaceTest {
     }
 
     private @Nullable Object @Nullable [] literalsOf(String sql) {
-        CachedPlan known = space.find(sql, text, role);
-        return known == null ? null : known.literals(text, () -> SessionFormat.DEFAULT);
+        CachedPlan known = space.find(sql, UNDECLARED, text, role);
+        return known == null ? null : known.values(text, () -> SessionFormat.DEFAULT).literals();
     }
 
     @Test
@@ -71,10 +82,29 @@ final class PlanSpaceTest {
     }
 
     @Test
+    void aFullCacheEvictsOnlyPlansThatAreNotUsed() {
+        plan(QUERY.formatted(1, 10));
+        plan(QUERY.formatted(2, 10));
+        CompiledPlan other = plan("select 1", OpenLiterals.none());
+        for (int i = 0; i < 10_000; i++) {
+            space.learnText("select " + i, UNDECLARED, other, OpenLiterals.none());
+            assertThat(literalsOf(QUERY.formatted(3, 10))).isNotNull();
+        }
+        assertThat(literalsOf("select 0")).isNull();
+        assertThat(literalsOf("select 9000")).isEmpty();
+        assertThat(heap.preparedPlans().heldBytes())
+                .isBetween(heap.planCacheBytesMax() * 9 / 10, heap.planCacheBytesMax());
+    }
+
+    @Test
     void findingMakesNoObject() {
         plan(QUERY.formatted(1, 10));
         plan(QUERY.formatted(2, 10));
-        String[] texts = {QUERY.formatted(3, 10), QUERY.formatted(45678, 10), "select 1, 2, 3"};
+        String[] texts = {
+            QUERY.formatted(3, 10),
+            QUERY.formatted(45678, 10),
+            "select 1 in (2, 3, null) /* list */"
+        };
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         int found = 0;
         long before = 0;
@@ -83,7 +113,7 @@ final class PlanSpaceTest {
                 before = threads.getCurrentThreadAllocatedBytes();
             }
             for (String sql : texts) {
-                found += space.find(sql, text, role) == null ? 0 : 1;
+                found += space.find(sql, UNDECLARED, text, role) == null ? 0 : 1;
             }
         }
         long after = threads.getCurrentThreadAllocatedBytes();

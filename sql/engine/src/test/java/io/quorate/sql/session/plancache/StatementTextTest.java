@@ -8,8 +8,10 @@ import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +44,10 @@ final class StatementTextTest {
                     "$",
                     "$1",
                     "$$",
+                    "/*",
+                    "*/",
+                    "/**/",
+                    "--",
                     " ",
                     " ",
                     "\n",
@@ -74,11 +80,19 @@ final class StatementTextTest {
                 sql.append(PIECES.get(random.nextInt(PIECES.size())));
             }
             List<Token> tokens = tokens(sql.toString());
-            if (tokens == null || !text.take(sql.toString())) {
+            if (tokens == null || !text.take(sql.toString(), new int[0])) {
                 continue;
             }
             taken++;
-            int[] starts = text.literalStarts();
+            assertThat(words(new ShapeText(text, new BitSet()).sql()))
+                    .as("%s", sql)
+                    .isEqualTo(words(sql.toString()));
+            ValueSlots slots = text.slots();
+            int[] starts =
+                    IntStream.range(0, slots.count)
+                            .filter(slots::isLiteral)
+                            .map(slots::start)
+                            .toArray();
             for (int at = starts.length - 1; at >= 0; at--) {
                 int start = starts[at];
                 Token token =
@@ -90,6 +104,12 @@ final class StatementTextTest {
                     .isEqualTo(tokens.stream().map(Token::kind).toList());
         }
         assertThat(taken).isGreaterThan(20_000);
+    }
+
+    private static List<String> words(String sql) {
+        return Check.present(tokens(sql), "SQL").stream()
+                .map(each -> each.kind() + each.text())
+                .toList();
     }
 
     private static String other(Token literal) {
@@ -116,23 +136,31 @@ final class StatementTextTest {
     void whatItDoesNotKnowIsRefused() {
         for (String sql :
                 List.of(
-                        "select 1 -- one",
-                        "select /* one */ 1",
-                        "select E'\\n'",
+                        "select /* one",
+                        "select 'a' -- one\n'b'",
+                        "select E'\\'",
                         "select U&'d'",
-                        "select $1",
+                        "select $0",
                         "select $$a$$",
                         "select 'a'\n'b'",
                         "select 'a",
                         "select \"a",
                         "select 1a")) {
-            assertThat(text.take(sql)).as(sql).isFalse();
+            assertThat(text.take(sql, new int[0])).as(sql).isFalse();
         }
     }
 
+    @Test
+    void statisticsIgnoreTheLengthsOfLists() {
+        assertThat(StatementText.withoutLists("select $1 in ($2), a in (1) limit $3"))
+                .isEqualTo(
+                        StatementText.withoutLists(
+                                "select $1 in ($2, $3), a in (-1, null, 2.5) limit $4 -- more"));
+    }
+
     private TextKey rest(String sql) {
-        assertThat(text.take(sql)).isTrue();
-        return text.rest().copy();
+        assertThat(text.take(sql, new int[0])).isTrue();
+        return text.shape().copy();
     }
 
     /// Null for what is no SQL.

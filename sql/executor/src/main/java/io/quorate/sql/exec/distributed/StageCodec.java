@@ -156,7 +156,7 @@ final class StageCodec {
             return Exprs.rewrite(
                     expr,
                     each ->
-                            each instanceof Expr.Parameter(int index, SqlType type)
+                            each instanceof Expr.Parameter(int index, SqlType type, _)
                                     ? new Expr.Constant(parameters[index], type)
                                     : each);
         }

@@ -101,6 +101,8 @@ final class StageTask {
                         List.of(),
                         TableAccess.NONE,
                         PhysicalPlan.Planning.NONE,
+                        null,
+                        null,
                         null);
         ExecutionContext context = ExecutionContext.ofPart(transaction, workspace);
         try (Execution rows = new CompiledPlan(plan).startStage(context, this::rowsOf)) {

@@ -30,9 +30,10 @@ public final class InsertOperator extends ChangeOperator {
             triggers.begin(Event.INSERT);
         }
         if (triggers == null
-                && node.input() instanceof PlanNode.Values values
+                && (node.input() instanceof PlanNode.Limit padded ? padded.input() : node.input())
+                        instanceof PlanNode.Values values
                 && !hasSubquery(values)
-                && !frame().run().goesRowByRow(values)) {
+                && !frame().run().goesRowByRow(node.input())) {
             input.open();
             try {
                 for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {

@@ -79,7 +79,7 @@ public final class ExpressionCompiler {
                 };
             }
             case Expr.Call call when Certainty.isNull(call) -> nullOf(call);
-            case Expr.Call call -> call(call.callee(), compileAll(call.children()));
+            case Expr.Call call -> call(call.callee(), arguments(call));
             case Expr.Cast cast -> cast(cast);
             case Expr.DomainValue domain ->
                     DomainChecks.evaluator(
@@ -134,6 +134,29 @@ public final class ExpressionCompiler {
             case Expr.PendingWindow pending ->
                     throw Check.unreachable("a window call is a column when a plan is made");
         };
+    }
+
+    /// An argument that only parameters decide, as in `a LIKE upper($1)`, is computed once for all rows.
+    private Evaluator[] arguments(Expr.Call call) {
+        Evaluator[] arguments = compileAll(call.children());
+        for (int i = 0; i < arguments.length; i++) {
+            Expr argument = call.children().get(i);
+            if (!(argument instanceof Expr.Leaf)
+                    && !(argument instanceof Expr.Cast cast && cast.coercion().isIdentity())
+                    && Exprs.any(argument, each -> each instanceof Expr.Parameter)
+                    && EqualityList.isFixed(argument)
+                    && !Exprs.callsRoutine(argument)
+                    && !Exprs.slots(call).isEmpty()) {
+                arguments[i] = once(arguments[i]);
+            }
+        }
+        return arguments;
+    }
+
+    private static Evaluator once(Evaluator evaluator) {
+        Evaluator[] only = {evaluator};
+        return (frame, row) ->
+                frame.statement().kept(only, () -> Evaluator.all(only, frame, row))[0];
     }
 
     private Evaluator[] compileAll(List<Expr> expressions) {

@@ -221,11 +221,6 @@ public final class CostModel {
         return inTasks(atGateway, Math.min(rows, TASKS * groups));
     }
 
-    /// The cost of planning a statement over so many tables.
-    public static Cost planning(int tables, boolean fastPath) {
-        return Cost.ofCpu((fastPath ? 25 : 100) * (tables + 1.0));
-    }
-
     private static double rowBytes(int columns) {
         return ROW_HEADER_BYTES + COLUMN_BYTES * columns;
     }

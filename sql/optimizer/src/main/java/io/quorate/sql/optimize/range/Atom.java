@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize.range;
 
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.optimize.normalize.Parameters;
 import io.quorate.sql.row.KeyComparison;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -24,8 +25,10 @@ record Atom(int column, KeyComparison comparison, List<Expr> operands, SqlType t
         if (comparison != KeyComparison.ELEMENT) {
             return Math.max(1, operands.size());
         }
-        return operands.getFirst() instanceof Expr.Constant(SqlArray array, _)
-                ? Math.max(1, array.size())
+        // Only a constant is certain to have one element.
+        Expr given = operands.getFirst();
+        return Parameters.expected(given) instanceof Expr.Constant(SqlArray array, _)
+                ? Math.max(given instanceof Expr.Constant ? 1 : 2, array.size())
                 : ASSUMED_ELEMENTS;
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.function.SqlOperator;
+import io.quorate.sql.optimize.range.TextPrefixes.Bound;
 import io.quorate.sql.row.KeyBracket;
 import io.quorate.sql.row.KeyComparison;
 import io.quorate.sql.type.SqlType;
@@ -33,7 +34,11 @@ final class KeyPredicates {
                 for (int column = 0; column < columns.size(); column++) {
                     Term term = term(predicate, column);
                     if (!term.atoms().isEmpty()) {
-                        yield List.of(term);
+                        yield predicate instanceof Expr.Call call
+                                        && TextPrefixes.isGivenAtRun(call)
+                                        && !term.exact()
+                                ? List.of(term, withoutEnd(call, column))
+                                : List.of(term);
                     }
                 }
                 yield predicate instanceof Expr.IsTruth test && test.truth() && !test.negated()
@@ -176,7 +181,32 @@ final class KeyPredicates {
                 call);
     }
 
+    /// The range of a pattern without a prefix. It is empty for other patterns, and so counts for nothing in estimates.
+    private Term withoutEnd(Expr.Call call, int column) {
+        return Term.OPAQUE.and(
+                textBound(
+                        column,
+                        KeyComparison.AT_LEAST,
+                        TextPrefixes.bound(call, Bound.START_WITHOUT_END),
+                        Expr.Constant.FALSE));
+    }
+
     private Term prefixed(Expr.Call call, int column) {
+        if (TextPrefixes.isGivenAtRun(call)) {
+            return Term.OPAQUE
+                    .and(
+                            textBound(
+                                    column,
+                                    KeyComparison.AT_LEAST,
+                                    TextPrefixes.bound(call, Bound.START),
+                                    call))
+                    .and(
+                            textBound(
+                                    column,
+                                    KeyComparison.LESS,
+                                    TextPrefixes.bound(call, Bound.END),
+                                    call));
+        }
         String prefix = TextPrefixes.requiredBy(call);
         if (prefix.isEmpty()) {
             return Term.OPAQUE;
@@ -187,12 +217,11 @@ final class KeyPredicates {
     }
 
     private Term textBound(int column, KeyComparison comparison, String text, Expr source) {
-        return compared(
-                column,
-                comparison,
-                List.of(new Expr.Constant(text, SqlType.TEXT)),
-                SqlType.TEXT,
-                source);
+        return textBound(column, comparison, new Expr.Constant(text, SqlType.TEXT), source);
+    }
+
+    private Term textBound(int column, KeyComparison comparison, Expr text, Expr source) {
+        return compared(column, comparison, List.of(text), SqlType.TEXT, source);
     }
 
     private Term compared(

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.TermStatistics;
 import io.quorate.sql.inverted.TermQuery;
 import io.quorate.sql.inverted.TermSearch;
+import io.quorate.sql.optimize.normalize.Parameters;
 import io.quorate.sql.plan.TermCondition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -100,7 +101,7 @@ public record TermEstimate(double sorted, double entries, double rows, boolean i
             TermCondition.Match<Expr> match, Expr operand) {
         Expr.Constant known =
                 KnownValues.isKnowable(operand) && !Exprs.callsRoutine(operand)
-                        ? KnownValues.constants().of(operand)
+                        ? KnownValues.constants().of(Parameters.expected(operand))
                         : null;
         if (known == null) {
             return null;

@@ -3,6 +3,7 @@ package io.quorate.sql.optimize.rel;
 import io.quorate.sql.algebra.AggregateCall.Order;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.SortKey;
+import io.quorate.sql.optimize.normalize.Parameters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ public record SortSpec(List<SortKey> keys, @Nullable Expr limit, @Nullable Expr 
     }
 
     private static double count(@Nullable Expr count, double rows, double ifNull) {
-        if (count instanceof Expr.Constant constant) {
+        if (count != null && Parameters.expected(count) instanceof Expr.Constant constant) {
             return constant.value() instanceof Long value ? value.doubleValue() : ifNull;
         }
         return count == null ? ifNull : rows * UNKNOWN_FRACTION;

@@ -4,6 +4,7 @@ import io.quorate.sql.algebra.CollatedExprs;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.optimize.normalize.Disjunctions;
+import io.quorate.sql.optimize.normalize.Parameters;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -69,7 +70,8 @@ public final class Selectivity {
         // Two bounds of one column belong together: each leaves out what the other lets pass.
         Map<Integer, Double> ranges = new HashMap<>();
         Map<Expr, List<Expr>> collated = new LinkedHashMap<>();
-        for (Expr conjunct : conjuncts) {
+        for (Expr written : conjuncts) {
+            Expr conjunct = Parameters.expected(written);
             Comparison range = rangeOf(conjunct);
             if (conjunct instanceof Expr.Call call
                     && call.children().size() == 2
@@ -158,6 +160,7 @@ public final class Selectivity {
 
     private double ofOne(Expr conjunct) {
         return switch (conjunct) {
+            case Expr.Constant constant -> Exprs.isTrue(constant) ? 1 : ColumnSelectivity.LEAST;
             case Expr.Or or -> Math.min(1, any(or.children()) / passedBefore(or));
             case Expr.RowCompare rows -> of(leadingComparison(rows));
             case Expr.Call call when isRecencyBound(call) -> RECENT;
@@ -168,6 +171,7 @@ public final class Selectivity {
                     Math.min(
                             OTHER,
                             list.values().stream()
+                                    .distinct()
                                     .mapToDouble(value -> equality(column, value))
                                     .sum());
             case Expr.QuantifiedArray any

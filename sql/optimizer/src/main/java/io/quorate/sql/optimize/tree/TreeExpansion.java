@@ -78,7 +78,8 @@ public final class TreeExpansion {
 
     /// The members that the rows of an INSERT may go to.
     public Targets membersTaking(TableTree tree, Rel rows) {
-        if (!(rows instanceof Rel.Values values)) {
+        if (!((rows instanceof Rel.Limit padded ? padded.input() : rows)
+                instanceof Rel.Values values)) {
             return anyOf(tree);
         }
         List<List<Expr>> keys =
