@@ -1,18 +1,23 @@
 package io.quorate.sql.algebra;
 
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.value.Datums;
+import java.util.AbstractList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Whether conditions that hold for a row imply another one: what an index with a predicate must know
 /// before it is used. Finds what is the same, `IS NOT NULL` behind strict operators, and bounds,
-/// through AND, OR and IN.
+/// through AND, OR, IN, ANY and ALL.
 public final class Implication {
-    /// Longer lists are only compared as sets, as comparing each pair is quadratic.
+    /// Longer lists of a goal are only compared as sets, as comparing each pair is quadratic.
     private static final int EXPANDED_LIST_MAX = 100;
 
     private Implication() {}
@@ -23,11 +28,12 @@ public final class Implication {
     }
 
     private static boolean follows(Expr given, Expr goal) {
-        if (given.equals(goal)) {
+        Cancellation.step();
+        if (implies(given, goal)) {
             return true;
         }
-        Expr known = simplified(given);
-        Expr wanted = simplified(goal);
+        Expr known = simplified(given, Integer.MAX_VALUE);
+        Expr wanted = simplified(goal, EXPANDED_LIST_MAX);
         if (wanted instanceof Expr.And) {
             return wanted.children().stream().allMatch(each -> follows(known, each));
         }
@@ -38,11 +44,11 @@ public final class Implication {
                         && known.children().stream().anyMatch(each -> follows(each, wanted)))
                 || (wanted instanceof Expr.Or
                         && wanted.children().stream().anyMatch(each -> follows(known, each)))
-                || implies(known, wanted);
+                || ((known != given || wanted != goal) && implies(known, wanted));
     }
 
     /// One spelling for conditions that are true for the same rows.
-    private static Expr simplified(Expr condition) {
+    private static Expr simplified(Expr condition, int listMax) {
         return switch (condition) {
             case Expr.IsTruth test when !test.negated() ->
                     test.truth() ? test.operand() : new Expr.Not(test.operand());
@@ -53,24 +59,54 @@ public final class Implication {
                     value == call.callee().isOperator("=")
                             ? call.children().getFirst()
                             : new Expr.Not(call.children().getFirst());
-            case Expr.InList list
-                    when !list.negated() && list.values().size() <= EXPANDED_LIST_MAX ->
-                    anyOf(list.equality(), list.operand(), list.values());
-            case Expr.QuantifiedArray any
-                    when !any.all()
-                            && any.array() instanceof Expr.ArrayOf array
-                            && array.children().size() <= EXPANDED_LIST_MAX
-                            && array.children().stream().noneMatch(each -> each.type().isArray()) ->
-                    anyOf(any.operator(), any.left(), array.children());
+            case Expr.InList list when list.values().size() <= listMax -> {
+                Callee operator = list.negated() ? list.equality().negated() : list.equality();
+                yield operator == null
+                        ? list
+                        : compared(
+                                list.operand(),
+                                operator,
+                                list.negated(),
+                                list.values().size(),
+                                list.values()::get);
+            }
+            case Expr.QuantifiedArray each
+                    when each.array() instanceof Expr.ArrayOf(List<Expr> values, SqlType _)
+                            && values.size() <= listMax
+                            && values.stream().noneMatch(value -> value.type().isArray()) ->
+                    compared(each.left(), each.operator(), each.all(), values.size(), values::get);
+            case Expr.QuantifiedArray each
+                    when each.array() instanceof Expr.Constant(SqlArray array, SqlType _)
+                            && array.size() <= listMax ->
+                    compared(
+                            each.left(),
+                            each.operator(),
+                            each.all(),
+                            array.size(),
+                            i ->
+                                    new Expr.Constant(
+                                            array.get(i),
+                                            each.operator().argumentTypes().getLast()));
             default -> condition;
         };
     }
 
-    private static Expr anyOf(Callee operator, Expr operand, List<Expr> values) {
-        return new Expr.Or(
-                values.stream()
-                        .<Expr>map(value -> new Expr.Call(operator, List.of(operand, value)))
-                        .toList());
+    /// The comparisons are made as they are read, since most proofs end at the first.
+    private static Expr compared(
+            Expr operand, Callee operator, boolean all, int size, IntFunction<Expr> values) {
+        List<Expr> comparisons =
+                new AbstractList<>() {
+                    @Override
+                    public Expr get(int index) {
+                        return new Expr.Call(operator, List.of(operand, values.apply(index)));
+                    }
+
+                    @Override
+                    public int size() {
+                        return size;
+                    }
+                };
+        return all ? new Expr.And(comparisons) : new Expr.Or(comparisons);
     }
 
     private static boolean implies(Expr known, Expr wanted) {
@@ -86,58 +122,82 @@ public final class Implication {
                     ? new HashSet<>(some.values()).containsAll(all.values())
                     : new HashSet<>(all.values()).containsAll(some.values());
         }
-        if (!(known instanceof Expr.Call call) || call.callee().operator() == null) {
+        if (wanted instanceof Expr.IsNull(Expr value, boolean negated)
+                && negated
+                && value.type().kind() != TypeKind.RECORD
+                && rejectsNull(known, value)) {
+            return true;
+        }
+        Comparison given = Comparison.of(known);
+        if (given == null) {
             return false;
         }
-        if (wanted instanceof Expr.IsNull isNull && isNull.negated()) {
-            return isNull.operand().type().kind() != TypeKind.RECORD
-                    && call.callee().strict()
-                    && call.children().stream()
-                            .anyMatch(each -> isNullWith(each, isNull.operand()));
-        }
-        return isComparison(call)
-                && wanted instanceof Expr.Call other
-                && isComparison(other)
-                && call.children().getFirst().equals(other.children().getFirst())
-                && call.children().get(1) instanceof Expr.Constant value
-                && other.children().get(1) instanceof Expr.Constant bound
-                && bounds(call, value, other, bound);
+        Comparison goal = Comparison.of(wanted);
+        // A comparison with NULL holds for no row.
+        return given.value().value() == null || (goal != null && given.implies(goal));
     }
 
-    /// Whether the operand is the value or a cast of it, which keeps a NULL.
+    /// Whether the condition is not true where the value is NULL.
+    private static boolean rejectsNull(Expr condition, Expr value) {
+        return switch (condition) {
+            case Expr.InList list -> list.equality().strict() && isNullWith(list.operand(), value);
+            // ALL holds for an empty array.
+            case Expr.QuantifiedArray any ->
+                    !any.all() && any.operator().strict() && isNullWith(any.left(), value);
+            default -> isNullWith(condition, value);
+        };
+    }
+
+    /// Whether the operand is the value, or is computed from it by casts and strict calls.
     private static boolean isNullWith(Expr operand, Expr value) {
+        boolean isStrict =
+                operand instanceof Expr.Cast
+                        || (operand instanceof Expr.Call call
+                                && call.callee().strict()
+                                && (call.callee().operator() != null
+                                        || call.children().size() == 1));
         return operand.equals(value)
-                || (operand instanceof Expr.Cast cast && isNullWith(cast.operand(), value));
+                || (isStrict
+                        && operand.children().stream().anyMatch(each -> isNullWith(each, value)));
     }
 
-    private static boolean isComparison(Expr.Call call) {
-        return call.callee().operator() != null
-                && call.children().size() == 2
-                && List.of("=", "<", "<=", ">", ">=").contains(call.callee().operator().symbol());
-    }
+    /// A comparison with a constant, by whether it holds for operands below, at and above that.
+    private record Comparison(
+            Expr operand, Expr.Constant value, boolean below, boolean at, boolean above) {
+        private static final Set<String> SYMBOLS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
-    /// Whether `x known value` implies `x wanted bound`.
-    private static boolean bounds(
-            Expr.Call known, Expr.Constant value, Expr.Call wanted, Expr.Constant bound) {
-        Integer order = compare(value, bound);
-        // Beside a `timestamptz`, the order of a date and a timestamp depends on the time zone.
-        if (order == null || !Exprs.isImmutable(known) || !Exprs.isImmutable(wanted)) {
-            return false;
+        static @Nullable Comparison of(Expr expr) {
+            // Beside a `timestamptz`, the order of a date and a timestamp depends on the time zone.
+            if (!(expr instanceof Expr.Call call)
+                    || call.callee().operator() == null
+                    || !SYMBOLS.contains(call.callee().operator().symbol())
+                    || !Exprs.isImmutable(call)) {
+                return null;
+            }
+            String symbol = call.callee().operator().symbol();
+            boolean less = symbol.contains("<");
+            boolean equal = symbol.contains("=");
+            boolean greater = symbol.contains(">");
+            Expr left = call.children().getFirst();
+            Expr right = call.children().getLast();
+            if (right instanceof Expr.Constant value) {
+                return new Comparison(left, value, less, equal, greater);
+            }
+            return left instanceof Expr.Constant value
+                    ? new Comparison(right, value, greater, equal, less)
+                    : null;
         }
-        boolean equal = known.callee().isOperator("=");
-        boolean strict = known.callee().isOperator(">") || known.callee().isOperator("<");
-        boolean up = equal || known.callee().isOperator(">") || known.callee().isOperator(">=");
-        boolean down = equal || known.callee().isOperator("<") || known.callee().isOperator("<=");
-        if (wanted.callee().isOperator(">")) {
-            return up && (order > 0 || order == 0 && strict);
+
+        boolean implies(Comparison goal) {
+            Integer order = operand.equals(goal.operand) ? compare(value, goal.value) : null;
+            if (order == null) {
+                return false;
+            }
+            if (order == 0) {
+                return (!below || goal.below) && (!at || goal.at) && (!above || goal.above);
+            }
+            return order < 0 ? !above && goal.below : !below && goal.above;
         }
-        if (wanted.callee().isOperator(">=")) {
-            return up && order >= 0;
-        }
-        if (wanted.callee().isOperator("<")) {
-            return down && (order < 0 || order == 0 && strict);
-        }
-        return wanted.callee().isOperator("<=") ? down && order <= 0 : equal && order == 0;
     }
 
     /// Null if either is NULL, or their types have no common order.
@@ -155,7 +215,8 @@ public final class Implication {
         if (first == TypeKind.TIMESTAMP && second == TypeKind.DATE) {
             return Long.compare((Long) a, DateTimes.comparedAsTimestamp((Long) b));
         }
-        return left.type().sameTypeAs(right.type()) || (first.isInteger() && second.isInteger())
+        return (left.type().sameTypeAs(right.type()) && !left.type().isPolymorphic())
+                        || (first.isInteger() && second.isInteger())
                 ? Datums.compare(left.type(), a, b)
                 : null;
     }

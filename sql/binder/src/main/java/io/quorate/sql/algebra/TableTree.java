@@ -40,12 +40,14 @@ public final class TableTree {
     /// @param number its position among the members
     /// @param slots for each of its columns, where that stands in a row of the root; -1 for nowhere
     /// @param hidden as in [Rel.Scan]
+    /// @param checks its validated CHECK constraints, over its own row, except those that it inherits from the root
     /// @param indexes by the oid of each unique index of a partitioned root, its copy here
     public record Member(
             int number,
             TableDescriptor table,
             List<Integer> slots,
             List<BoundStatement.Assignment> hidden,
+            List<Expr> checks,
             Map<Long, IndexDescriptor> indexes)
             implements Node {
         /// What the keys of its rows begin with.

@@ -4,7 +4,7 @@ import io.quorate.sql.type.SessionFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Prunes a partition while a plan runs, by values of subqueries or of an outer row. The conditions that it comes from
+/// Prunes a partition while a plan runs, by values of subqueries, stable functions or an outer row. The conditions that it comes from
 /// stay in the plan, so an operator may ignore it.
 ///
 /// @param operands over the outer row of a lookup join, else without a row

@@ -78,6 +78,10 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
                         rules.contains(PlannerRule.BATCH_LOCKS));
     }
 
+    boolean uses(PlannerRule rule) {
+        return rules.contains(rule);
+    }
+
     ScalarCompiler compiler() {
         return builder.compiler();
     }

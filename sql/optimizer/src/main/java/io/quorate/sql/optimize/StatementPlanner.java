@@ -15,6 +15,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableAccess;
 import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.range.KnownValues;
 import io.quorate.sql.optimize.tree.TreeExpansion;
 import io.quorate.sql.optimize.variant.ConstantClasses;
@@ -48,9 +49,12 @@ final class StatementPlanner {
     StatementPlanner(QueryPlanners planners, KnownValues known) {
         this.planners = planners;
         this.known = known;
-        this.trees = new TreeExpansion(known);
-        this.queries =
-                planners.create(this::change, query -> readsTrees ? trees.apply(query) : query);
+        this.queries = planners.create(this::change, this::expanded);
+        this.trees = new TreeExpansion(known, queries.uses(PlannerRule.CONSTRAINT_EXCLUSION));
+    }
+
+    private Rel expanded(Rel query) {
+        return readsTrees ? trees.apply(query) : query;
     }
 
     ScalarCompiler compiler() {
@@ -220,7 +224,9 @@ final class StatementPlanner {
         return new ChangedTables(
                         compiler(),
                         query ->
-                                planners.create(this::change, new TreeExpansion(known)::apply)
+                                planners.create(
+                                                this::change,
+                                                new TreeExpansion(known, false)::apply)
                                         .plan(query),
                         trees)
                 .plan(reached, members);

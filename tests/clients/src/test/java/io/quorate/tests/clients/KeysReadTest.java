@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ClusterExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KeysReadTest {
-    private static final Pattern VALUE = Pattern.compile("\\{(.*?)}");
+    private static final Pattern VALUE = Pattern.compile("\\{('[^']*'|.*?)}");
 
     /// After so many runs a prepared statement may switch to its generic plan.
     private static final int CUSTOM_PLANS = 5;
@@ -37,6 +37,46 @@ class KeysReadTest {
             UPDATE ev SET pad = 'own' WHERE id IN (5, 600, 1441);
             INSERT INTO ev VALUES (3001, 5, '2024-01-02 00:05:30', 'own', 'done', NULL, '');
             UPDATE pair SET b = 300, v = 1200, t = 'K277x' WHERE a = 3 AND b = 0
+            """;
+
+    private static final String FUNCTIONS =
+            """
+            SET app.tenant = 'c';
+            CREATE FUNCTION stable_text(t text) RETURNS text STABLE LANGUAGE plpgsql AS 'BEGIN RETURN t; END';
+            CREATE FUNCTION events() RETURNS SETOF ev STABLE LANGUAGE sql AS 'SELECT * FROM ev';
+            CREATE FUNCTION whole_rows() RETURNS SETOF ev STABLE LANGUAGE sql AS 'SELECT ev FROM ev';
+            CREATE FUNCTION codes(state text) RETURNS TABLE (id bigint, code text) STABLE LANGUAGE sql
+                AS 'SELECT id, code FROM events() WHERE state = codes.state';
+            CREATE FUNCTION dated() RETURNS SETOF record STABLE LANGUAGE sql
+                AS $$SELECT id, at FROM ev WHERE at + interval '1 day' > '2020-01-01'$$;
+            CREATE FUNCTION ref_of(ev) RETURNS int STABLE LANGUAGE sql AS 'SELECT $1.ref';
+            CREATE FUNCTION code_of(e ev) RETURNS varchar STRICT LANGUAGE sql AS 'SELECT e.code';
+            REVOKE EXECUTE ON FUNCTION codes, ref_of FROM PUBLIC;
+            CREATE FUNCTION id_of(e ev) RETURNS bigint STABLE RETURN e.id;
+            CREATE FUNCTION itself(anyelement) RETURNS anyelement STABLE LANGUAGE sql AS 'SELECT $1';
+            CREATE FUNCTION ids_after(n int) RETURNS SETOF bigint STABLE
+                BEGIN ATOMIC SELECT id FROM ev WHERE id > n; END
+            """;
+
+    private static final String CONSTRAINED_TABLES =
+            """
+            CREATE TABLE job (id int PRIMARY KEY, owner int, token varchar(9), state varchar(9), priority int, pad text);
+            CREATE INDEX ON job (owner) WHERE owner IS NOT NULL;
+            CREATE INDEX ON job (token) WHERE token IS NOT NULL;
+            CREATE INDEX ON job (id) WHERE state IN ('new', 'late');
+            CREATE INDEX ON job (priority) WHERE priority <> 0;
+            INSERT INTO job SELECT g, nullif(g, 1), 't' || g, coalesce((ARRAY['new', 'late'])[g % 500], 'done'), g
+                FROM generate_series(1, 1500) g;
+            CREATE TABLE log (n int, kind varchar(9), at timestamptz, pad text);
+            CREATE TABLE log_old (CHECK (n BETWEEN 1 AND 1000), CHECK (kind IN ('a', 'b') AND at < '2025-01-01')) INHERITS (log);
+            CREATE TABLE log_new (CHECK (n > 1000)) INHERITS (log);
+            INSERT INTO log VALUES (1002, 'c', NULL);
+            INSERT INTO log_old SELECT nullif(g, 1), 'a', '2024-01-01' FROM generate_series(1, 200) g;
+            INSERT INTO log_new SELECT g, 'c', '2025-01-01' FROM generate_series(1001, 1003) g;
+            CREATE TABLE part (tenant text, n int, pad text) PARTITION BY LIST (tenant);
+            CREATE TABLE part_a PARTITION OF part (CHECK (n <= 1000)) FOR VALUES IN ('a');
+            CREATE TABLE part_c PARTITION OF part DEFAULT;
+            INSERT INTO part SELECT kind, n FROM log
             """;
 
     private Connection indexed;
@@ -74,7 +114,9 @@ class KeysReadTest {
                 "ALTER TABLE ev SPLIT AT (4), (1505), (2995)",
                 "ALTER TABLE ev SPLIT AT RANDOM 1 SEED 1",
                 "ALTER TABLE pair SPLIT AT RANDOM 1 SEED 2",
-                "ANALYZE usr, ev, pair");
+                CONSTRAINED_TABLES,
+                FUNCTIONS,
+                "ANALYZE usr, ev, pair, job");
         execute(
                 plain,
                 """
@@ -82,8 +124,13 @@ class KeysReadTest {
                 CREATE SCHEMA keys_plain;
                 CREATE TABLE usr AS SELECT * FROM keys_indexed.usr;
                 CREATE TABLE ev AS SELECT * FROM keys_indexed.ev;
-                CREATE TABLE pair AS SELECT * FROM keys_indexed.pair
-                """);
+                CREATE TABLE pair AS SELECT * FROM keys_indexed.pair;
+                CREATE TABLE job AS SELECT * FROM keys_indexed.job;
+                CREATE TABLE log AS SELECT * FROM keys_indexed.log;
+                CREATE TABLE part AS SELECT * FROM keys_indexed.part
+                """,
+                // A SET clause prevents inlining.
+                FUNCTIONS.replace("STABLE", "STABLE SET app.plain = on"));
     }
 
     @AfterAll
@@ -114,6 +161,11 @@ class KeysReadTest {
     @TestFactory
     Stream<DynamicTest> ordersAndSimplifiedConditionsSaveReads() throws IOException {
         return statements("short-reads.txt", rows -> 5 * rows + 20);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> functionsPredicatesAndConstraintsSaveReads() throws IOException {
+        return statements("indirect-reads.txt", rows -> 5 * rows + 20);
     }
 
     @Test

@@ -89,7 +89,7 @@ final class CallBinder implements Subexpressions {
         }
         Expr bound = resolved(call, found.routine(), found.arguments());
         return bound instanceof Expr.Call plain && expressions.place() != Place.FROM
-                ? Inlining.inlined(found.descriptor(), plain, binding, this)
+                ? Inlining.inlined(found.descriptor(), plain, binding, expressions.place(), this)
                 : bound;
     }
 

@@ -12,9 +12,11 @@ import io.quorate.sql.bind.resolve.Derivations;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OutputNames;
 import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.bind.routine.InlinedTable;
 import io.quorate.sql.bind.routine.RoutineCalls;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
+import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
@@ -26,6 +28,7 @@ import io.quorate.sql.catalog.reference.BoundSql;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.stored.Sources;
@@ -61,13 +64,20 @@ final class FunctionTableBinder {
         List<Expr> calls = new ArrayList<>();
         List<Expr> values = new ArrayList<>();
         List<OutputColumn> columns = new ArrayList<>();
+        InlinedTable inlined = null;
         for (TableExpression.TableFunction function : functions) {
             Expr call = call(function, expressions);
             Expr unchecked = call instanceof Expr.DomainValue domain ? domain.operand() : call;
             for (Expr argument : unchecked.children()) {
                 Selection.refuseSets(List.of(List.of(argument)), "arguments", table.position());
             }
-            Expr row = new Expr.ColumnRef(calls.size(), call.type());
+            if (functions.size() == 1 && !table.ordinality()) {
+                inlined = InlinedTable.of(call, binding, FunctionTableBinder::body);
+            }
+            Expr row =
+                    inlined == null
+                            ? new Expr.ColumnRef(calls.size(), call.type())
+                            : inlined.result();
             calls.add(call);
             binding.record(found -> found.firstColumn(written(function), columns.size()));
             if (BoundSql.read(function.call()) instanceof BoundSql.Expansion expansion) {
@@ -112,15 +122,25 @@ final class FunctionTableBinder {
             columns.add(OutputColumn.computed("ordinality", SqlType.INT8));
         }
         String name = OutputNames.of(written(functions.getFirst()));
+        values.replaceAll(FieldAccess::folded);
         Rel rel =
-                new Rel.TableFunction(
-                        alias == null ? name : alias.name().text(), calls, table.ordinality());
-        boolean plain = values.stream().allMatch(Expr.ColumnRef.class::isInstance);
+                inlined != null
+                        ? inlined.rows()
+                        : new Rel.TableFunction(
+                                alias == null ? name : alias.name().text(),
+                                calls,
+                                table.ordinality());
+        boolean plain =
+                inlined == null && values.stream().allMatch(Expr.ColumnRef.class::isInstance);
         BoundRel bound = new BoundRel(plain ? rel : new Rel.Project(rel, values), columns);
         Item item = from.named(bound, name, alias, null);
         return functions.size() == 1 && !table.ordinality()
                 ? valued(item, calls.getFirst().type())
                 : item;
+    }
+
+    private static BoundRel body(Binding inlined, Query query) {
+        return new QueryBinder(inlined).bind(query, Scope.empty(new Closure(), List.of()), true);
     }
 
     /// The name of a single function's table means the function's result.

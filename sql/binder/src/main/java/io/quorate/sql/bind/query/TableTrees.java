@@ -22,8 +22,10 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.Partitioning.Bound;
+import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Volatility;
+import io.quorate.sql.parse.Parser;
 import io.quorate.sql.partition.PartitionMap;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -42,6 +44,7 @@ public final class TableTrees {
     private final Schema schema;
     private final TableExpressions expressions;
     private final TableDescriptor root;
+    private final boolean hasRole;
     private final List<Member> members = new ArrayList<>();
     private final List<String> keyTexts = new ArrayList<>();
     private final List<CollatedValue> keys = new ArrayList<>();
@@ -53,6 +56,7 @@ public final class TableTrees {
         this.schema = binding.context().schema();
         this.expressions = new TableExpressions(binding);
         this.root = root;
+        this.hasRole = binding.context().role() != null;
         root.visibleColumns().forEach(column -> slots.put(identity(column), slots.size()));
     }
 
@@ -119,8 +123,27 @@ public final class TableTrees {
                         table,
                         own,
                         expressions.withHidden(new Rel.Scan(table, table.name(), false)).hidden(),
+                        checksOf(table),
                         indexes));
         return members.getLast();
+    }
+
+    /// The system's own statements rely on no constraint, since they may be validating it.
+    private List<Expr> checksOf(TableDescriptor table) {
+        return table.checks().stream()
+                .filter(check ->
+                        hasRole
+                                && check.validated()
+                                && !UnboundText.isMarked(check.expressionSql()))
+                .filter(check ->
+                        table.oid() == root.oid()
+                                || root.checks().stream()
+                                        .noneMatch(shared ->
+                                                shared.expressionSql()
+                                                        .equals(check.expressionSql())))
+                .map(check ->
+                        expressions.check(Parser.parseExpression(check.expressionSql()), table))
+                .toList();
     }
 
     private TableTree.Node node(TableDescriptor table, Map<Long, IndexDescriptor> indexes) {

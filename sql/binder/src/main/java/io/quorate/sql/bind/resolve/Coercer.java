@@ -12,6 +12,7 @@ import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.cast.TypedLiteral;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -107,6 +108,16 @@ public final class Coercer {
                                             coercion.apply(
                                                     constant.value(), binding.context().format())),
                             type);
+            if (!binding.inlined().isEmpty()
+                    && constant.value() != null
+                    && (type.kind() == TypeKind.DATE
+                            || type.kind() == TypeKind.TIMESTAMP
+                            || type.kind() == TypeKind.TIMESTAMPTZ)
+                    && !new TypedLiteral(constant.value(), coercion, typed.value())
+                            .isFixed(binding.context().format().names())) {
+                // Each call of a SQL function reads its literals again.
+                return new Expr.Cast(expr, type, coercion, context == CastContext.EXPLICIT);
+            }
             binding.literals().read(constant.value(), coercion, typed);
             binding.record(found -> found.typed(constant, typed));
             return typed;

@@ -6,8 +6,10 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.json.JsonFields;
@@ -110,6 +112,9 @@ public final class FieldAccess {
     /// The columns of a column definition list: the members of a JSON object by name, as `json_to_record`
     /// returns it, or the fields of a record by position.
     public static List<Expr> defined(Expr value, List<RowTypes.Field> fields) {
+        if (value instanceof Expr.Row row && fields.equals(RowTypes.fieldsOf(row.type()))) {
+            return row.children();
+        }
         List<Expr> all = new ArrayList<>();
         for (RowTypes.Field field : fields) {
             int index = all.size();
@@ -165,15 +170,31 @@ public final class FieldAccess {
 
     /// A field that the record is known to have.
     public static Expr field(Expr value, int index, RowTypes.Field field) {
-        return field(
-                value,
-                index,
-                field,
-                (context, values) ->
-                        values[0] instanceof List<?> datums
-                                        && datums.get(index) instanceof TypedDatum datum
-                                ? datum.value()
-                                : null);
+        return field(value, index, field, new Reader(index));
+    }
+
+    private record Reader(int index) implements Implementation {
+        @Override
+        public @Nullable Object call(CallContext context, @Nullable Object[] values) {
+            return values[0] instanceof List<?> datums
+                            && datums.get(index) instanceof TypedDatum datum
+                    ? datum.value()
+                    : null;
+        }
+    }
+
+    /// Replaces each field of a row constructor by the field's expression. The other fields are then not computed.
+    public static Expr folded(Expr expr) {
+        return Exprs.rewrite(
+                expr,
+                each ->
+                        each instanceof Expr.Call call
+                                        && call.callee().implementation()
+                                                instanceof Reader(int index)
+                                        && call.children().getFirst() instanceof Expr.Row row
+                                        && row.children().get(index).type().sameTypeAs(call.type())
+                                ? row.children().get(index)
+                                : each);
     }
 
     /// The callee has no oid; its name tells the fields apart from each other.

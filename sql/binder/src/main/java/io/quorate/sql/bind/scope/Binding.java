@@ -123,7 +123,10 @@ public final class Binding {
     }
 
     /// For the body of a routine that is inlined. Its names are resolved along the statement's search path, even inside a view.
-    private Binding(Binding caller, RoutineDescriptor routine) {
+    private Binding(Binding caller, RoutineDescriptor routine, ParameterTypes parameters) {
+        if (routine.body() instanceof RoutineDescriptor.Standard body && body.isBound()) {
+            this.sources = body.statements().getFirst().sources();
+        }
         Binding statement = caller.statement();
         this.functions = caller.functions;
         this.readsBoundBody = routine.hasBoundBody();
@@ -133,7 +136,7 @@ public final class Binding {
                         ? new BindContext(
                                 session.schema(), List.of(), session.format(), session.role())
                         : session;
-        this.parameters = new ParameterTypes(List.of());
+        this.parameters = parameters;
         this.literals = OpenLiterals.none();
         this.view = null;
         this.outer = caller;
@@ -141,8 +144,8 @@ public final class Binding {
         this.inlined = Stream.concat(caller.inlined.stream(), Stream.of(routine.oid())).toList();
     }
 
-    public Binding ofInlined(RoutineDescriptor routine) {
-        return new Binding(this, routine);
+    public Binding ofInlined(RoutineDescriptor routine, ParameterTypes parameters) {
+        return new Binding(this, routine, parameters);
     }
 
     /// The oids of the routines in whose bodies it is.

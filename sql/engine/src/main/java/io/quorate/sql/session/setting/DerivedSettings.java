@@ -21,6 +21,8 @@ public final class DerivedSettings {
     /// The settings that switch an operator off.
     private static final Map<String, PlannerRule> OPERATOR_SWITCHES =
             Map.of(
+                    "constraint_exclusion",
+                    PlannerRule.CONSTRAINT_EXCLUSION,
                     "enable_bitmapscan",
                     PlannerRule.TERM_SEARCH,
                     "enable_incremental_sort",

@@ -74,6 +74,7 @@ final class SettingCatalog {
                 "DateStyle",
                 "ISO, MDY",
                 input -> DateStyles.accept(input.value(), input.current()));
+        applied("constraint_exclusion", "partition", oneOf("partition", "on", "off"));
         applied(Configuration.DEFAULT_SETTING, "pg_catalog.english", TEXT);
         // What DEFERRABLE asks for always holds: a read-only transaction cannot fail to serialize.
         applied("default_transaction_deferrable", "off", bool());

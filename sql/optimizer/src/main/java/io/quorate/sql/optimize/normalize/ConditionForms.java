@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Gives conditions the forms that index ranges, joins and estimates recognize. Each rewrite keeps the value, also
 /// where that is NULL, so it applies to any expression.
-final class ConditionForms {
+public final class ConditionForms {
     private ConditionForms() {}
 
     /// The same object if nothing changes.
@@ -65,7 +65,7 @@ final class ConditionForms {
                 || (expr instanceof Expr.Call call && comparesTruths(call));
     }
 
-    private static Expr normalized(Expr expr) {
+    public static Expr normalized(Expr expr) {
         return Exprs.rewrite(
                 expr,
                 each ->

@@ -48,6 +48,8 @@ public enum PlannerRule {
     LOOKUP_JOIN,
     /// Join keys pass into joins, groupings and unions, and are looked up in their tables.
     BATCHED_JOIN,
+    /// Inheritors and partitions whose CHECK constraints contradict the conditions are not read.
+    CONSTRAINT_EXCLUSION,
     /// Tables are read by an index.
     INDEX_ACCESS,
     /// Rows are read by their `ctid`.

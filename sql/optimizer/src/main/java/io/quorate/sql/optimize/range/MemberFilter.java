@@ -1,9 +1,11 @@
 package io.quorate.sql.optimize.range;
 
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableTree;
+import io.quorate.sql.function.Volatility;
 import io.quorate.sql.partition.PartitionMap;
 import io.quorate.sql.plan.PartitionGuard;
 import io.quorate.sql.plan.Scalar;
@@ -13,8 +15,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What the conditions on one partition say of its keys through values that only the executor knows: those of subqueries
-/// and outer rows. [PartitionFilter] has dealt with all other values.
+/// What the conditions on one partition say of its keys through values that only the executor knows: those of subqueries,
+/// outer rows and functions that need the session. [PartitionFilter] has dealt with all other values.
 public final class MemberFilter {
     /// One partitioned table above the partition.
     ///
@@ -59,7 +61,26 @@ public final class MemberFilter {
 
     private static boolean readsLateValue(Expr conjunct) {
         return Exprs.any(
-                conjunct, each -> each instanceof Expr.Subquery || each instanceof Expr.Correlated);
+                conjunct,
+                each ->
+                        each instanceof Expr.Subquery
+                                || each instanceof Expr.Correlated
+                                || (each instanceof Expr.Call call && needsSession(call.callee())));
+    }
+
+    /// Whether [KnownValues] may be unable to compute a call. It has the time zone and the transaction's time, which is all
+    /// that operators and most functions of dates need.
+    private static boolean needsSession(Callee callee) {
+        boolean isOfTime =
+                switch (callee.resultType().kind()) {
+                    case DATE, TIMESTAMP, TIMESTAMPTZ ->
+                            !callee.name().equals("statement_timestamp");
+                    default -> false;
+                };
+        return callee.runsStatements()
+                || (callee.volatility() == Volatility.STABLE
+                        && callee.operator() == null
+                        && !isOfTime);
     }
 
     private void addLevel(TableTree.Step step, Expr condition, int outerWidth) {
@@ -95,7 +116,8 @@ public final class MemberFilter {
     }
 
     private static boolean isLate(Atom atom) {
-        return !atom.operands().stream().allMatch(KnownValues::isKnowable);
+        return atom.operands().stream()
+                .anyMatch(each -> !Exprs.isRowless(each) || readsLateValue(each));
     }
 
     /// Lists of early values are left out: they would be searched again for each outer row.

@@ -30,6 +30,7 @@ public final class TreeExpansion {
     private static final int ROUTED_ROWS_MAX = 16;
 
     private final KnownValues known;
+    private final boolean usesConstraints;
 
     /// The choices that a run could narrow.
     private final List<Function<KnownValues, Choice>> open = new ArrayList<>();
@@ -42,7 +43,9 @@ public final class TreeExpansion {
     /// By the oid of the root.
     private final Map<Long, List<TableDescriptor>> readThrough = new HashMap<>();
 
-    public TreeExpansion(KnownValues known) {
+    /// @param usesConstraints whether CHECK constraints exclude members
+    public TreeExpansion(KnownValues known, boolean usesConstraints) {
+        this.usesConstraints = usesConstraints;
         this.known = known;
     }
 
@@ -245,10 +248,7 @@ public final class TreeExpansion {
         if (conditions.stream().anyMatch(Expr.Constant.class::isInstance)) {
             chosen = new BitSet();
         } else {
-            chosen =
-                    tree.isPartitioned()
-                            ? use(tree, choose(new PartitionFilter(tree, conditions)::choose))
-                            : tree.allMembers();
+            chosen = matching(tree, conditions);
         }
         membersRead.computeIfAbsent(tree, _ -> new BitSet()).or(chosen);
         int count = chosen.cardinality();
@@ -256,7 +256,7 @@ public final class TreeExpansion {
         for (int number : chosen.stream().toArray()) {
             Cancellation.step();
             Member member = tree.members().get(number);
-            scanned.put(member.table().oid(), member.table());
+
             readThrough
                     .computeIfAbsent(tree.root().oid(), _ -> new ArrayList<>())
                     .add(member.table());
@@ -265,6 +265,22 @@ public final class TreeExpansion {
             branches.add(scanOf(member, partition, scan, filter));
         }
         return branches.isEmpty() ? new Rel.Values(scan.types(), List.of()) : unionOf(branches);
+    }
+
+    /// The members that may have rows for the conditions. Those that only a CHECK excludes count as read: their locks keep the
+    /// constraint in place.
+    private BitSet matching(TableTree tree, List<Expr> conditions) {
+        BitSet members =
+                tree.isPartitioned()
+                        ? use(tree, choose(new PartitionFilter(tree, conditions)::choose))
+                        : tree.allMembers();
+        members.stream()
+                .mapToObj(number -> tree.members().get(number).table())
+                .forEach(table -> scanned.put(table.oid(), table));
+        if (usesConstraints) {
+            members.and(choose(new ConstraintExclusion(tree, conditions)::choose).members());
+        }
+        return members;
     }
 
     /// The member's rows as rows of the tree's scan.

@@ -3,12 +3,41 @@ package io.quorate.sql.type.cast;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.Coercion;
+import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.datetime.DateTimes;
+import io.quorate.sql.type.zone.Zone;
+import java.time.ZoneOffset;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A string literal that was read with a session's settings and clock, such as `'today'::date`.
 public record TypedLiteral(Object text, Coercion coercion, @Nullable Object value) {
+    /// Whether its value depends on neither the clock nor a setting. It is read with each order of dates, under different
+    /// zones, times and interval styles.
+    public boolean isFixed(ObjectNames names) {
+        int step = 0;
+        for (SessionFormat.DateOrder order : SessionFormat.DateOrder.values()) {
+            SessionFormat probe =
+                    new SessionFormat(
+                            Zone.of(ZoneOffset.ofHours(step)),
+                            SessionFormat.DateStyle.ISO,
+                            order,
+                            step == 0
+                                    ? SessionFormat.IntervalStyle.SQL_STANDARD
+                                    : SessionFormat.IntervalStyle.POSTGRES,
+                            1,
+                            true,
+                            step * 200 * DateTimes.MICROS_PER_DAY,
+                            names);
+            if (!readsAlike(probe)) {
+                return false;
+            }
+            step++;
+        }
+        return true;
+    }
+
     /// Whether it has the same value under this format.
     public boolean readsAlike(SessionFormat format) {
         try {
