@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.optimize.metadata.Dependencies;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.physical.operator.PlanOutput;
 import io.quorate.sql.optimize.physical.operator.Requirement;
@@ -65,16 +66,26 @@ record JoinSides(
     }
 
     /// The requirement on the outer side that gives the join's rows an order; null if the order reads the
-    /// inner side.
+    /// inner side, except for columns that its earlier keys determine.
     @Nullable Requirement ofOuter(Requirement required) {
         int first = isSwapped ? Nodes.width(inner) : 0;
+        List<Order> order = new ArrayList<>();
+        BitSet sorted = new BitSet();
         for (Order key : required.order()) {
             BitSet slots = Exprs.slots(key.key());
-            if (!slots.isEmpty() && !Slots.isOn(key.key(), first, first + outerWidth())) {
-                return null;
+            if (slots.isEmpty() || Slots.isOn(key.key(), first, first + outerWidth())) {
+                order.add(key);
+                if (key.key() instanceof Expr.ColumnRef) {
+                    sorted.or(slots);
+                }
+            } else {
+                slots.andNot(Dependencies.determinedBy(node, sorted));
+                if (!slots.isEmpty() || Exprs.isVolatile(key.key())) {
+                    return null;
+                }
             }
         }
-        return new Requirement(required.order(), outerFraction(required))
+        return new Requirement(order, outerFraction(required))
                 .mapKeys(key -> Exprs.shift(key, -first));
     }
 

@@ -117,10 +117,25 @@ public final class TableRead {
         return compiler.condition(ordered);
     }
 
-    /// Null unless it reads a partition that subqueries or the arguments of its own query may prune.
+    /// What may spare a run the scan: the bounds of a partition, or else the conjuncts that read no column. Null if neither can.
     public @Nullable PartitionGuard guard(ScalarCompiler compiler) {
         MemberFilter filter = MemberFilter.of(scan, conjuncts, 0);
-        return filter == null ? null : filter.guard(compiler::compile);
+        if (filter != null) {
+            return filter.guard(compiler::compile);
+        }
+        // Policies come before all other conditions, and a routine may rely on those before it.
+        List<Expr> rowless =
+                (policy.isEmpty() ? conjuncts : policy)
+                        .stream()
+                                .filter(each -> !Exprs.callsRoutine(each))
+                                .filter(each ->
+                                        Exprs.isRowless(each) && !Exprs.hasSideEffects(each))
+                                .toList();
+        return rowless.isEmpty() || pathByKey() != null
+                ? null
+                : new PartitionGuard(
+                        List.of(compiler.compile(Exprs.and(rowless))),
+                        (values, _) -> Boolean.TRUE.equals(values[0]));
     }
 
     /// The columns that operators above the scan read; the others may be NULL.

@@ -7,7 +7,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.SortKey;
-import io.quorate.sql.optimize.metadata.Equality;
+import io.quorate.sql.optimize.metadata.Dependencies;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.range.Slots;
@@ -29,7 +29,6 @@ import org.apache.calcite.rel.core.Sort;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.logical.LogicalProject;
-import org.apache.calcite.util.ImmutableBitSet;
 
 /// The last rewrite. Top-down, it tells each node which of its columns are read, and then:
 ///
@@ -196,19 +195,7 @@ final class ColumnPruning {
                 || Exprs.hasSideEffects(join.condition())) {
             return false;
         }
-        ImmutableBitSet.Builder matched = ImmutableBitSet.builder();
-        for (Expr conjunct : Exprs.conjuncts(join.condition())) {
-            Equality equality = Equality.of(conjunct);
-            if (equality != null && equality.slot() < leftWidth) {
-                equality = equality.mirrored();
-            }
-            if (equality != null
-                    && equality.slot() >= leftWidth
-                    && Exprs.slots(equality.other()).length() <= leftWidth) {
-                matched.set(equality.slot() - leftWidth);
-            }
-        }
-        return Metadata.of(right).areColumnsUnique(right, matched.build())
+        return Dependencies.matchesKey(join.condition(), right, leftWidth)
                 && !SideEffects.in(right);
     }
 

@@ -28,7 +28,7 @@ public record TypedLiteral(Object text, Coercion coercion, @Nullable Object valu
                                     : SessionFormat.IntervalStyle.POSTGRES,
                             1,
                             true,
-                            step * 200 * DateTimes.MICROS_PER_DAY,
+                            step * 200L * DateTimes.MICROS_PER_DAY,
                             names);
             if (!readsAlike(probe)) {
                 return false;
