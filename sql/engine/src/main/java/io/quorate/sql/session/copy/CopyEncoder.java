@@ -21,6 +21,7 @@ final class CopyEncoder {
     private final SessionFormat format;
     private final byte[] nullText;
     private final boolean[] forceQuote;
+    private final boolean[] mayNeedEscapes;
     private final ByteWriter line = new ByteWriter(256);
 
     CopyEncoder(CopyOptions options, List<OutputColumn> columns, SessionFormat format) {
@@ -29,9 +30,21 @@ final class CopyEncoder {
         this.format = format;
         nullText = options.nullText().getBytes(StandardCharsets.UTF_8);
         forceQuote = new boolean[columns.size()];
+        mayNeedEscapes = new boolean[columns.size()];
         for (int i = 0; i < forceQuote.length; i++) {
             forceQuote[i] = options.quotes(columns.get(i).name());
+            mayNeedEscapes[i] =
+                    options.delimiter() != '\t' || !isPlain(columns.get(i).type(), format);
         }
+    }
+
+    /// Whether no value of the type prints a backslash or a control character.
+    private static boolean isPlain(SqlType type, SessionFormat format) {
+        return switch (type.kind()) {
+            case BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC, UUID, DATE, TIMESTAMP -> true;
+            case TIMESTAMPTZ -> format.dateStyle() == SessionFormat.DateStyle.ISO;
+            default -> false;
+        };
     }
 
     /// The line with the columns' names.
@@ -61,7 +74,9 @@ final class CopyEncoder {
             TypeText.write(isHeader ? SqlType.TEXT : columns.get(i).type(), value, format, line);
             CopyRowSize.countEncoded(line.length());
             if (!options.csv()) {
-                escape(start);
+                if (isHeader || mayNeedEscapes[i]) {
+                    escape(start);
+                }
             } else if ((!isHeader && forceQuote[i]) || needsQuotes(start)) {
                 quote(start);
             }

@@ -62,25 +62,43 @@ class CopyEncoderTest {
                                 : field);
     }
 
+    @Test
+    void numbersAndTheirHeadersAreEscapedWhereNeeded() {
+        for (String delimiter : List.of("\t", "-")) {
+            CopyEncoder encoder =
+                    new CopyEncoder(
+                            options(false, delimiter.charAt(0)),
+                            List.of(OutputColumn.computed("a\\b", SqlType.INT8)),
+                            SessionFormat.DEFAULT);
+            assertThat(encoder.header().toUtf8()).isEqualTo("a\\\\b\n");
+            for (long number : random.longs(100).toArray()) {
+                assertThat(encoder.row(new Object[] {number}).toUtf8())
+                        .isEqualTo((number + "\n").replace(delimiter, "\\" + delimiter));
+            }
+        }
+    }
+
+    private static CopyOptions options(boolean csv, char delimiter) {
+        return new CopyOptions(
+                false,
+                csv,
+                delimiter,
+                "nil",
+                false,
+                false,
+                '"',
+                '\'',
+                false,
+                List.of(),
+                List.of(),
+                List.of(),
+                CopyEncoding.UTF8);
+    }
+
     private void check(boolean csv, UnaryOperator<String> reference) {
-        CopyOptions options =
-                new CopyOptions(
-                        false,
-                        csv,
-                        ';',
-                        "nil",
-                        false,
-                        false,
-                        '"',
-                        '\'',
-                        false,
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        CopyEncoding.UTF8);
         CopyEncoder encoder =
                 new CopyEncoder(
-                        options,
+                        options(csv, ';'),
                         Collections.nCopies(3, OutputColumn.computed("c", SqlType.TEXT)),
                         SessionFormat.DEFAULT);
         for (int i = 0; i < 5_000; i++) {
