@@ -51,6 +51,12 @@ public interface RowPrograms {
             return Recall.UNABLE;
         }
 
+        /// Takes rows `from` to `to`, exclusive, of a memo. Whether it is [Recall#UNABLE] depends on the memo alone.
+        default Recall recall(Memo memo, int from, int to) { return Recall.UNABLE; }
+
+        /// Processes the rows that are buffered. False where no further one is wanted.
+        default boolean flush() { return true; }
+
         /// The rows from here on may be asked for as a [#memo].
         default void beginMemo() {}
 
@@ -60,5 +66,8 @@ public interface RowPrograms {
         default @Nullable Memo memo(@Nullable Memo earlier) {
             return null;
         }
+
+        /// As [#memo], to replace a memo of rows that have changed since. It should serve the runs which that one served.
+        default @Nullable Memo memoReplacing(Memo outdated) { return memo(null); }
     }
 }

@@ -91,7 +91,7 @@ public final class RowColumns {
         return keyTypes.length > 0;
     }
 
-    /// Makes a row of the columns from a key and value of the primary index.
+    /// Makes a row of the columns from a key and value of the primary index, or from the key of an index entry.
     public void set(int row, ByteSlice key, ByteSlice value) {
         if (keyTypes.length > 0) {
             setFromKey(row, key);
@@ -133,7 +133,7 @@ public final class RowColumns {
                 if (target < 0) {
                     in.skip(length);
                 } else {
-                    setValue(columns[target], row, in, length);
+                    setValue(columns[target], row, value, in, length);
                 }
             }
             if (target >= 0) {
@@ -144,16 +144,15 @@ public final class RowColumns {
         for (int i = 0; i < missing.length; i++) {
             ByteSlice older = missing[i].missing();
             if (!seen[missingAt[i]] && older != null) {
-                columns[missingAt[i]].set(row, ValueEncoding.decode(missing[i].type(), older));
+                setValue(columns[missingAt[i]], row, older, new ByteReader(older), older.length());
             }
         }
     }
 
-    private static void setValue(Column column, int row, ByteReader in, int length) {
-        if (column.isNumber() && column.type().kind() != TypeKind.BOOL) {
+    private static void setValue(Column column, int row, ByteSlice value, ByteReader in, int length) { if (!column.isNumber()) { column.setEncoded(row, value, in.position(), in.position() + length); in.skip(length); } else if ( column.type().kind() != TypeKind.BOOL) {
             column.setNumber(row, ValueEncoding.readNumber(in));
         } else {
-            column.set(row, ValueEncoding.decode(column.type(), in.getRaw(length)));
+            column.setNumber(row, in.getBoolean() ? 1 : 0);
         }
     }
 }

@@ -1,17 +1,24 @@
 package io.quorate.sql.vector;
 
+import io.quorate.sql.type.encoding.ValueEncoding;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.type.SqlType;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The values of one column in many rows, which grows as they come. Whole numbers, dates, times and
-/// booleans are held as numbers, everything else as the objects that rows have. For one thread.
+/// booleans are held as numbers, everything else as the objects that rows have. An object may be set in its
+/// [stored encoding][ValueEncoding], and is then decoded only if it is read. For one thread.
 public final class Column {
     private static final long[] NO_NUMBERS = new long[0];
     private static final @Nullable Object[] NO_OBJECTS = new Object[0];
 
-    private final SqlType type;
+    private static final @Nullable ByteSlice[] NO_SOURCES = new ByteSlice[0];
+private static final int[] NO_OFFSETS = new int[0];
+
+private final SqlType type;
     private final boolean isNumber;
     private final boolean isBoolean;
     private long[] numbers;
@@ -19,6 +26,11 @@ public final class Column {
 
     /// Of numbers only: an object that is not there is null itself.
     private boolean[] nulls;
+
+/// The bytes that contain each encoded value, from its start to its end. Empty until a value is set encoded.
+private @Nullable ByteSlice[] sources = NO_SOURCES;
+private int[] starts = NO_OFFSETS;
+private int[] ends = NO_OFFSETS;
 
     public Column(SqlType type, int capacity) {
         this.type = type;
@@ -70,7 +82,7 @@ public final class Column {
     }
 
     public boolean isNull(int row) {
-        return isNumber ? nulls[row] : objects[row] == null;
+        return isNumber ? nulls[row] : objects[row] == null && source(row) == null;
     }
 
     /// Of a column of numbers; anything where it is null.
@@ -87,14 +99,15 @@ public final class Column {
         if (isNumber) {
             nulls[row] = true;
         } else {
-            objects[row] = null;
+            setObject(row, null);
         }
     }
 
     /// The value as rows have it.
     public @Nullable Object get(int row) {
         if (!isNumber) {
-            return objects[row];
+            ByteSlice stored = objects[row] == null ? stored(row) : null;
+if (stored != null) { objects[row] = ValueEncoding.decode(type, stored); } return objects[row];
         }
         if (nulls[row]) {
             return null;
@@ -104,7 +117,7 @@ public final class Column {
 
     public void set(int row, @Nullable Object value) {
         if (!isNumber) {
-            objects[row] = value;
+            setObject(row, value);
             return;
         }
         switch (value) {
@@ -115,19 +128,50 @@ public final class Column {
         }
     }
 
-    /// All numbers there is room for.
+    private void setObject(int row, @Nullable Object value) { objects[row] = value; if (row < sources.length) { sources[row] = null; } }
+
+/// Sets an object by its stored encoding, which lies in `source` from `start` to `end`.
+public void setEncoded(int row, ByteSlice source, int start, int end) {
+ if (row >= sources.length) { growSources(); }
+ objects[row] = null; sources[row] = source; starts[row] = start; ends[row] = end; }
+
+/// Sets `count` objects from row `at` on, whose encodings lie between consecutive offsets from `offsets[from]` on.
+void setEncoded(int at, int count, ByteSlice source, int[] offsets, int from) {
+ if (at + count > sources.length) { growSources(); }
+ Arrays.fill(objects, at, at + count, null); Arrays.fill(sources, at, at + count, source);
+ System.arraycopy(offsets, from, starts, at, count); System.arraycopy(offsets, from + 1, ends, at, count); }
+
+private void growSources() { sources = Arrays.copyOf(sources, objects.length); starts = Arrays.copyOf(starts, objects.length); ends = Arrays.copyOf(ends, objects.length); }
+
+/// As [#get], but the value does not keep the bytes around its own alive.
+public @Nullable Object getDetached(int row) { ByteSlice stored = stored(row);
+ return stored == null ? get(row) : ValueEncoding.decode(type, ByteSlice.wrap(stored.toByteArray())); }
+
+/// The length of a value that was set encoded; 0 for any other.
+public int encodedBytes(int row) { return source(row) == null ? 0 : ends[row] - starts[row]; }
+
+/// The stored encoding of an object; null for NULL.
+@Nullable ByteSlice encoded(int row) { ByteSlice stored = stored(row); Object value = objects[row];
+ if (stored != null || value == null) { return stored; }
+ ByteWriter out = new ByteWriter(16); ValueEncoding.encode(type, value, out); return out.intoSlice(); }
+
+private @Nullable ByteSlice stored(int row) { ByteSlice source = source(row); return source == null ? null : source.slice(starts[row], ends[row]); }
+
+private @Nullable ByteSlice source(int row) { return row < sources.length ? sources[row] : null; }
+
+/// All numbers there is room for.
     long[] numbers() {
         return numbers;
     }
 
-    /// Which of the first `count` rows are null, as they stand in `from` one after the other.
+    /// Copies the null flags of `count` rows, from `all[from]` to row `at`.
     ///
     /// @param all null where none is
-    void setNulls(boolean @Nullable [] all, int from, int count) {
+    void setNulls(boolean @Nullable [] all, int from, int count, int at) {
         if (all == null) {
-            Arrays.fill(nulls, 0, count, false);
+            Arrays.fill(nulls, at, at + count, false);
         } else {
-            System.arraycopy(all, from, nulls, 0, count);
+            System.arraycopy(all, from, nulls, at, count);
         }
     }
 
@@ -137,7 +181,7 @@ public final class Column {
             numbers[row] = from.numbers[fromRow];
             nulls[row] = from.nulls[fromRow];
         } else {
-            objects[row] = from.objects[fromRow];
+            setObject(row, from.get(fromRow));
         }
     }
 }

@@ -76,7 +76,7 @@ public final class ColumnCodec {
         for (int row = 0; nulls != null && row < count; row++) {
             nulls[row] = in.getBoolean();
         }
-        column.setNulls(nulls, 0, count);
+        column.setNulls(nulls, 0, count, 0);
         ByteSlice stored = in.getRaw((int) Math.min((long) count * width, Integer.MAX_VALUE));
         byte[] bytes = new byte[stored.length() + Long.BYTES];
         stored.copyTo(bytes, 0);
@@ -88,20 +88,12 @@ public final class ColumnCodec {
     }
 
     private static void writeObjects(Column column, int count, ByteWriter out) {
-        ByteWriter value = new ByteWriter();
-        for (int row = 0; row < count; row++) {
-            Object object = column.get(row);
-            out.putBoolean(object != null);
-            if (object != null) {
-                value.clear();
-                ValueEncoding.encode(column.type(), object, value);
-                out.putVarInt(value.length());
-                out.putRaw(value.backingArray(), 0, value.length());
-            }
-        }
-    }
+        for (int row = 0; row < count; row++) { writeObject(column, row, out); } }
 
-    private static void readObjects(Column column, int count, ByteReader in) {
+/// Appends one value to a column of objects.
+public static void writeObject(Column column, int row, ByteWriter out) { ByteSlice value = column.encoded(row); out.putBoolean(value != null); if (value != null) { out.putBytes(value); } }
+
+private static void readObjects(Column column, int count, ByteReader in) {
         for (int row = 0; row < count; row++) {
             column.set(
                     row,

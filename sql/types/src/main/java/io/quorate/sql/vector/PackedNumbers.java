@@ -77,27 +77,24 @@ final class PackedNumbers implements PackedColumn {
                 + (nulls == null ? 0 : nulls.length);
     }
 
-    @Override
-    public long valueBytes() {
-        return (long) Long.BYTES * count;
-    }
+    
 
     @Override
-    public void unpack(int from, int rows, Column into) {
+    public void unpack(int from, int rows, Column into, int at) {
         long[] numbers = into.numbers();
         if (bytes != null) {
             for (int row = 0; row < rows; row++) {
-                numbers[row] = smallest + (bytes[from + row] & BYTE_MAX);
+                numbers[at + row] = smallest + (bytes[from + row] & BYTE_MAX);
             }
         } else if (ints != null) {
             for (int row = 0; row < rows; row++) {
-                numbers[row] = smallest + (ints[from + row] & INT_MAX);
+                numbers[at + row] = smallest + (ints[from + row] & INT_MAX);
             }
         } else if (longs != null) {
             for (int row = 0; row < rows; row++) {
-                numbers[row] = smallest + longs[from + row];
+                numbers[at + row] = smallest + longs[from + row];
             }
         }
-        into.setNulls(nulls, from, rows);
+        into.setNulls(nulls, from, rows, at);
     }
 }

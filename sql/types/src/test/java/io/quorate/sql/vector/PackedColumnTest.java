@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PackedColumnTest {
-    private static final int ROWS = 1_000;
+    private static final int ROWS = 1_024;
 
     private final Random random = new Random(7);
 
@@ -23,10 +23,10 @@ class PackedColumnTest {
         PackedColumn packed = PackedColumn.of(column, ROWS);
         for (int from : new int[] {0, 1, 400, ROWS - 1}) {
             int count = Math.min(ROWS - from, 500);
-            Column unpacked = new Column(type, 500);
-            packed.unpack(from, count, unpacked);
+            Column unpacked = new Column(type, 503);
+            packed.unpack(from, count, unpacked, 3);
             for (int row = 0; row < count; row++) {
-                assertThat(String.valueOf(unpacked.get(row)))
+                assertThat(String.valueOf(unpacked.get(3 + row)))
                         .isEqualTo(String.valueOf(column.get(from + row)));
             }
         }

@@ -1,5 +1,9 @@
 package io.quorate.sql.exec.coprocessor;
 
+import java.util.ArrayList;
+import io.quorate.sql.row.RowColumns;
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.type.SqlType;
 import io.quorate.region.api.RowPrograms.Memo;
 import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.vector.Column;
@@ -10,54 +14,42 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Some columns of neighbouring rows of a table.
-record CachedColumns(int rows, Map<ColumnSource, PackedColumn> columns, long bytes)
+///
+/// @param keyTypes of the key's first columns, up to the last one that is here
+record CachedColumns(int rows, List<SqlType> keyTypes, Map<ColumnSource, PackedColumn> columns, long bytes)
         implements Memo {
     private static final int COLUMN_BYTES = 64;
 
     /// @param read the sources' values in that many rows
-    /// @param earlier others of the same rows
-    static CachedColumns of(
-            List<ColumnSource> sources, Column[] read, int rows, @Nullable CachedColumns earlier) {
-        Map<ColumnSource, PackedColumn> all =
-                earlier == null ? new HashMap<>() : new HashMap<>(earlier.columns);
-        for (int i = 0; i < read.length; i++) {
-            if (!all.containsKey(sources.get(i))) {
-                all.put(sources.get(i), PackedColumn.of(read[i], rows));
-            }
-        }
-        long bytes = 0;
-        for (PackedColumn column : all.values()) {
-            bytes += COLUMN_BYTES + column.bytes();
-        }
-        return new CachedColumns(rows, Map.copyOf(all), bytes);
-    }
+static CachedColumns of(List<SqlType> keyTypes, List<ColumnSource> sources, Column[] read, int rows) {
+ Map<ColumnSource, PackedColumn> all = new HashMap<>();
+ for (int i = 0; i < read.length; i++) { all.put(sources.get(i), PackedColumn.of(read[i], rows)); }
+ return of(rows, keyTypes, all); }
 
-    boolean hasAll(List<ColumnSource> sources) {
-        for (ColumnSource source : sources) {
-            if (!columns.containsKey(source)) {
-                return false;
-            }
-        }
-        return true;
-    }
+private static CachedColumns of(int rows, List<SqlType> keyTypes, Map<ColumnSource, PackedColumn> all) {
+ long bytes = 0; for (PackedColumn column : all.values()) { bytes += COLUMN_BYTES + column.bytes(); }
+ return new CachedColumns(rows, keyTypes, Map.copyOf(all), bytes); }
 
-    /// How long a row of some columns is on average.
-    long rowBytes(List<ColumnSource> sources) {
-        long all = 0;
-        for (ColumnSource source : sources) {
-            PackedColumn column = columns.get(source);
-            all += column == null ? 0 : column.valueBytes();
-        }
-        return rows == 0 ? 0 : all / rows;
-    }
+/// Adds the columns of an entry that this one replaces, so that scans of different columns do not evict each other.
+///
+/// @param keys of this entry's rows, as `values`
+CachedColumns withColumnsOf(CachedColumns replaced, ByteSlice[] keys, ByteSlice[] values) {
+ Map<ColumnSource, PackedColumn> all = new HashMap<>(columns);
+ List<ColumnSource> lacking = new ArrayList<>(); List<SqlType> lackingKeyTypes = List.of();
+ for (ColumnSource source : replaced.columns.keySet()) { if (!hasVersionOf(source)) { lacking.add(source);
+  if (source instanceof ColumnSource.Key) { lackingKeyTypes = replaced.keyTypes; } } }
+ RowColumns decoder = new RowColumns(lackingKeyTypes, lacking, rows);
+ for (int row = 0; row < rows; row++) { decoder.set(row, keys[row], values[row]); }
+ for (int i = 0; i < lacking.size(); i++) { all.put(lacking.get(i), PackedColumn.of(decoder.columns()[i], rows)); }
+ return of(rows, keyTypes.size() < lackingKeyTypes.size() ? lackingKeyTypes : keyTypes, all); }
 
-    /// Puts some of the rows into columns, one for each source.
-    void unpack(List<ColumnSource> sources, int from, int count, Column[] into) {
-        for (int i = 0; i < into.length; i++) {
-            PackedColumn column = columns.get(sources.get(i));
-            if (column != null) {
-                column.unpack(from, count, into[i]);
-            }
-        }
-    }
+/// Whether it has the same column, though ALTER TABLE may have changed the type or the default.
+private boolean hasVersionOf(ColumnSource source) { for (ColumnSource own : columns.keySet()) { if (placeOf(own) == placeOf(source)) { return true; } } return false; }
+
+private static int placeOf(ColumnSource source) { return switch (source) { case ColumnSource.Key key -> -1 - key.position(); case ColumnSource.Stored stored -> stored.columnId(); }; }
+
+/// The column of each source; null if one is missing.
+PackedColumn @Nullable [] select(List<ColumnSource> sources) { PackedColumn[] selected = new PackedColumn[sources.size()];
+ for (int i = 0; i < selected.length; i++) { PackedColumn column = columns.get(sources.get(i)); if (column == null) { return null; } selected[i] = column; }
+ return selected; }
 }

@@ -31,9 +31,11 @@ final class CountingRun implements Run {
     }
 
     @Override
-    public Recall recall(Memo memo) {
-        Recall recall = run.recall(memo);
-        keys += recall == Recall.UNABLE ? 0 : ((CachedColumns) memo).rows();
+    public Recall recall(Memo memo) { return recall(memo, 0, ((CachedColumns) memo).rows()); }
+
+@Override public Recall recall(Memo memo, int from, int to) {
+        Recall recall = run.recall(memo, from, to);
+        keys += recall == Recall.UNABLE ? 0 : to - from;
         return recall;
     }
 
@@ -47,7 +49,11 @@ final class CountingRun implements Run {
         return run.memo(earlier);
     }
 
-    @Override
+    @Override public @Nullable Memo memoReplacing(Memo outdated) { return run.memoReplacing(outdated); }
+
+@Override public boolean flush() { return run.flush(); }
+
+@Override
     public ByteSlice result() {
         ByteWriter out = new ByteWriter();
         out.putByte(MARKER);

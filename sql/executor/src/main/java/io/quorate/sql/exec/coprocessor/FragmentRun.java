@@ -1,5 +1,7 @@
 package io.quorate.sql.exec.coprocessor;
 
+import io.quorate.sql.vector.PackedColumn;
+import io.quorate.sql.type.SqlType;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
@@ -23,37 +25,38 @@ import org.jspecify.annotations.Nullable;
 final class FragmentRun implements RowPrograms.Run {
     private static final int BATCH_ROWS = 1_024;
 
-    /// A batch ends with about as many bytes of rows; and where values of any size are given, so does a page.
-    private static final long BYTES_MAX = 1L << 20;
+    /// A batch ends with about as many bytes of stored rows, and a page with as many bytes of result rows.
+static final long BYTES_MAX = 1L << 20;
 
-    /// A page ends once its groups hold this much.
-    private static final long KEPT_BYTES_MAX = 4L << 20;
+/// Wider rows are not cached by a scan that returns them all: sending them costs more than reading them.
+private static final int EXPORTED_ROW_BYTES_MAX = 256;
 
-    private final List<ColumnSource> sources;
-
-    /// Those whose values the result may have for each row that passes the filter.
-    private final List<ColumnSource> given;
-
-    private final RowColumns columns;
+private final List<SqlType> keyTypes;
+private final List<ColumnSource> sources;
+private final RowColumns columns;
     private final List<Kernel> filter;
     private final List<RuntimeFilterKernel> sieves;
     private final Sink sink;
     private final MemoryPool memory;
     private final int[] selected;
 
-    /// Whether the result grows with the size of values.
-    private final boolean countsBytes;
+    private final boolean returnsAllRows;
 
-    /// How many rows the result has at the most; 0 where it may have all.
-    private final long rowsMax;
+/// The rows of the batch as they are stored, while a memo may be made of them.
+private final ByteSlice[] storedKeys;
+
+private final ByteSlice[] storedValues;
+
+/// The memo that was recalled last, and its column for each source.
+private @Nullable Memo recalled;
+
+private PackedColumn @Nullable [] recalledColumns;
 
     private int batchRows;
     private long batchBytes;
 
-    /// Of the rows that the result may have.
-    private long givenBytes;
-
-    private long longestRow;
+    private long computedBytes;
+private boolean wantsMore = true;
     private long rowsRead;
     private boolean hasGivenUp;
 
@@ -67,10 +70,8 @@ final class FragmentRun implements RowPrograms.Run {
 
         ByteSlice result(long rowsRead);
 
-        /// What it keeps of the values, where that is not known from the rows that it took.
-        default long keptBytes() {
-            return 0;
-        }
+        /// Whether the result is short enough for another batch.
+boolean hasRoom();
     }
 
     FragmentRun(
@@ -80,10 +81,7 @@ final class FragmentRun implements RowPrograms.Run {
         selected = new int[capacity];
         sources = fragment.columns();
 
-        given =
-                fragment.output() instanceof Fragment.Output.Rows rows && !fragment.isBrief()
-                        ? rows.slots().stream().map(sources::get).toList()
-                        : List.of();
+        keyTypes = fragment.keyTypes(); storedKeys = new ByteSlice[capacity]; storedValues = new ByteSlice[capacity];
         columns = new RowColumns(fragment.keyTypes(), fragment.columns(), capacity);
         Column[] read = columns.columns();
         Kernels kernels = new Kernels(read, capacity, rowFunctions);
@@ -101,13 +99,7 @@ final class FragmentRun implements RowPrograms.Run {
                     case Fragment.Output.Sample _ ->
                             throw Check.unreachable("a sample has a run of its own");
                 };
-        countsBytes =
-                fragment.output() instanceof Fragment.Output.Rows rows
-                        && !rows.slots().stream().allMatch(slot -> read[slot].isNumber());
-        rowsMax =
-                fragment.isBrief() && fragment.output() instanceof Fragment.Output.Rows rows
-                        ? rows.limit()
-                        : 0;
+        returnsAllRows = sink instanceof RowSink && filter.isEmpty() && sieves.isEmpty();
     }
 
     /// No more than is wanted, where every row counts.
@@ -125,23 +117,18 @@ final class FragmentRun implements RowPrograms.Run {
     }
 
     @Override
-    public Recall recall(Memo memo) {
-        CachedColumns known = (CachedColumns) memo;
-        if (!known.hasAll(sources)) {
-            return Recall.UNABLE;
-        }
-        finishRows();
-        memoRows = -1;
-        long readBefore = rowsRead;
-        boolean wantsMore = true;
-        for (int from = 0; from < known.rows() && wantsMore; from += selected.length) {
-            batchRows = Math.min(selected.length, known.rows() - from);
-            known.unpack(sources, from, batchRows, columns.columns());
-            wantsMore = finishBatch();
-        }
-        givenBytes += (rowsRead - readBefore) * known.rowBytes(given);
-        return wantsMore && hasRoom() ? Recall.MORE : Recall.ENOUGH;
-    }
+    public Recall recall(Memo memo, int from, int to) {
+if (memo != recalled) { recalled = memo; recalledColumns = ((CachedColumns) memo).select(sources); }
+PackedColumn[] packed = recalledColumns;
+if (packed == null) { return Recall.UNABLE; }
+memoRows = -1;
+for (int next = from; next < to && wantsMore; ) { int count = Math.min(selected.length - batchRows, to - next);
+ for (int i = 0; i < packed.length; i++) { packed[i].unpack(next, count, columns.columns()[i], batchRows); }
+ next += count; batchRows += count;
+ if (batchRows == selected.length) { finishRows(); } }
+return goesOn() ? Recall.MORE : Recall.ENOUGH; }
+
+@Override public boolean flush() { finishRows(); return goesOn(); }
 
     @Override
     public void beginMemo() {
@@ -151,67 +138,51 @@ final class FragmentRun implements RowPrograms.Run {
 
     @Override
     public @Nullable Memo memo(@Nullable Memo earlier) {
-        return memoRows < 0 || hasGivenUp
-                ? null
-                : CachedColumns.of(sources, columns.columns(), memoRows, (CachedColumns) earlier);
-    }
+        if (memoRows < 0 || hasGivenUp || returnsAllRows && isWide()) { return null; }
+CachedColumns own = CachedColumns.of(keyTypes, sources, columns.columns(), memoRows);
+return earlier == null ? own : own.withColumnsOf((CachedColumns) earlier, storedKeys, storedValues); }
+
+private boolean isWide() { long bytes = 0;
+ for (Column column : columns.columns()) { for (int row = 0; row < memoRows; row++) { bytes += column.encodedBytes(row); } }
+ return bytes > (long) EXPORTED_ROW_BYTES_MAX * memoRows; }
 
     @Override
     public boolean take(ByteSlice key, ByteSlice value) {
         if (memoRows >= 0) {
-            memoRows = memoRows == 0 || batchRows > 0 ? memoRows + 1 : -1;
+            memoRows = memoRows == 0 || batchRows > 0 ? memoRows + 1 : -1; storedKeys[batchRows] = key; storedValues[batchRows] = value;
         }
         long bytes = columns.bytesOf(key, value);
         batchBytes += bytes;
-        if (countsBytes) {
-            givenBytes += bytes;
-            longestRow = Math.max(longestRow, bytes);
-        }
+        
         if (bytes >= BYTES_MAX) {
             // Decoded, a document can take thirty times as much.
-            return counted(() -> {
-                columns.set(batchRows++, key, value);
+            memoRows = -1; counted(() -> { columns.set(batchRows++, key, value);
                 for (Column column : columns.columns()) {
                     StatementMemory.pin(ValueSize.estimate(column.get(batchRows - 1)));
                 }
 
                 return computeBatch();
-            })
-                    && hasRoom();
+            }); return goesOn();
         }
         columns.set(batchRows++, key, value);
         if (batchRows < selected.length && batchBytes < BYTES_MAX) {
             return true;
         }
-        return finishBatch() && hasRoom();
+        return flush();
     }
 
-    /// Whether the result is surely short enough to go on.
-    private boolean hasRoom() {
-        return sink.keptBytes() < KEPT_BYTES_MAX
-                && (givenBytes < BYTES_MAX || rowsMax > 0 && rowsMax * longestRow < BYTES_MAX);
-    }
+    private boolean goesOn() { return wantsMore && computedBytes < BYTES_MAX && sink.hasRoom(); }
 
     /// Rows that were taken and wait for a full batch.
     private void finishRows() {
         if (batchRows > 0) {
-            finishBatch();
-        }
-    }
-
-    private boolean finishBatch() {
-        return counted(this::computeBatch);
-    }
+            counted(this::computeBatch); } }
 
     /// Large computed values end the page early, since groups may keep them.
-    private boolean counted(BooleanSupplier batch) {
+    private void counted(BooleanSupplier batch) {
         try (MemoryAccount account = new MemoryAccount(memory)) {
             StatementMemory values = new StatementMemory(account);
-            return values.call(() -> {
-                boolean wantsMore = batch.getAsBoolean();
-                givenBytes += values.peakBytes();
-                return wantsMore;
-            });
+            wantsMore &= values.call(() -> { boolean isOpen = batch.getAsBoolean(); computedBytes += values.peakBytes(); return isOpen; });
         }
     }
 

@@ -39,9 +39,11 @@ final class GuardedRun implements Run {
     }
 
     @Override
-    public Recall recall(Memo memo) {
+    public Recall recall(Memo memo) { return recall(memo, 0, ((CachedColumns) memo).rows()); }
+
+@Override public Recall recall(Memo memo, int from, int to) {
         try {
-            return run == null ? Recall.ENOUGH : run.recall(memo);
+            return run == null ? Recall.ENOUGH : run.recall(memo, from, to);
         } catch (RuntimeException | Error failure) {
             fail(failure);
             return Recall.ENOUGH;
@@ -69,7 +71,12 @@ final class GuardedRun implements Run {
         }
     }
 
-    @Override
+    /// A fragment takes only the choice of columns from an earlier memo.
+@Override public @Nullable Memo memoReplacing(Memo outdated) { return memo(outdated); }
+
+@Override public boolean flush() { try { return run != null && run.flush(); } catch (RuntimeException | Error failure) { fail(failure); return false; } }
+
+@Override
     public ByteSlice result() {
         try {
             return run == null ? failedResult : run.result();

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.coprocessor;
 
+import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.plan.Fragment;
@@ -21,11 +22,11 @@ final class TopSink implements FragmentRun.Sink {
     /// The last row of the order in front.
     private final PriorityQueue<Kept> kept;
 
-    private long taken;
+    private long taken; private long keptBytes;
 
     /// @param keys the values it is ordered by
     /// @param number of its arrival
-    private record Kept(@Nullable Object[] keys, @Nullable Object[] row, long number) {}
+    private record Kept(@Nullable Object[] keys, @Nullable Object[] row, long number, long bytes) {}
 
     TopSink(Fragment.Output.Rows output, Column[] columns) {
         from = output.slots().stream().map(slot -> columns[slot]).toArray(Column[]::new);
@@ -60,21 +61,24 @@ final class TopSink implements FragmentRun.Sink {
 
     @Override
     public boolean take(int[] rows, int count) {
-        for (int i = 0; i < count; i++) {
-            Kept last = kept.size() < limit ? null : kept.peek();
-            if (limit > 0 && (last == null || isBefore(rows[i], last.keys()))) {
-                if (last != null) {
-                    kept.remove();
-                }
-                kept.add(new Kept(values(keyColumns, rows[i]), values(from, rows[i]), taken + i));
-            }
-        }
-        taken += count;
-        return true;
-    }
+if (count == 0 || limit == 0) { return true; }
+// Starts at the better end: with "newest first", each row would displace the one before.
+boolean backwards = compare(rows[count - 1], values(keyColumns, rows[0])) < 0;
+for (int step = 0; step < count; step++) { int i = backwards ? count - 1 - step : step; offer(rows[i], taken + i); }
+taken += count; return true; }
 
-    /// Whether a row comes before one that came earlier.
-    private boolean isBefore(int row, @Nullable Object[] other) {
+private void offer(int row, long number) {
+if (kept.size() >= limit) { Kept last = kept.element(); int order = compare(row, last.keys());
+ if (order > 0 || order == 0 && number > last.number()) { return; }
+ keptBytes -= kept.remove().bytes(); }
+@Nullable Object[] values = values(from, row); long bytes = 0;
+for (int i = 0; i < values.length; i++) { bytes += Math.max(from[i].encodedBytes(row), ValueSize.estimate(values[i])); }
+kept.add(new Kept(values(keyColumns, row), values, number, bytes)); keptBytes += bytes; }
+
+@Override public boolean hasRoom() { return keptBytes < FragmentRun.BYTES_MAX; }
+
+/// Compares a row of the batch with the keys of another.
+private int compare(int row, @Nullable Object[] other) {
         for (int i = 0; i < keys.length; i++) {
             Column column = keyColumns[i];
             int order;
@@ -85,16 +89,13 @@ final class TopSink implements FragmentRun.Sink {
                 order = compare(keys[i], column.get(row), other[i]);
             }
             if (order != 0) {
-                return order < 0;
-            }
-        }
-        return false;
+                return order; } } return 0;
     }
 
     private static @Nullable Object[] values(Column[] columns, int row) {
         @Nullable Object[] values = new Object[columns.length];
         for (int i = 0; i < values.length; i++) {
-            values[i] = columns[i].get(row);
+            values[i] = columns[i].getDetached(row);
         }
         return values;
     }
