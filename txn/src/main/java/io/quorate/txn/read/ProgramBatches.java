@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a program over ranges at their regions and gives the results in the order of the keys.
 ///
-/// The first batch is small and fetched by the caller itself: mostly there is no more, or no more is
+/// The first two batches are small and fetched by the caller itself: mostly there is no more, or no more is
 /// wanted. The rest is cut into parts, of which some are worked on at once, each by a thread that runs
 /// ahead of the reader until [#AHEAD_BYTES_MAX] wait for it.
 public final class ProgramBatches implements ProgramCursor {
-    private static final int FIRST_KEYS = 1_024;
+    private static final int FIRST_KEYS = 1_024; private static final int SECOND_KEYS = 4_096;
 
     /// What a region does for one request. It takes some ten milliseconds, longer where a program computes
     /// much for each row.
@@ -53,7 +53,7 @@ public final class ProgramBatches implements ProgramCursor {
     /// What no part is made of yet. Used by the caller alone.
     private final Deque<KeyRange> ranges;
 
-    private boolean hasBegun;
+    private int calls;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// In the order of keys; those in front are worked on. Guarded by `lock`, as all below.
@@ -93,13 +93,7 @@ public final class ProgramBatches implements ProgramCursor {
 
     @Override
     public @Nullable Piece next() {
-        if (!hasBegun) {
-            hasBegun = true;
-            if (!program.isBrief() || !divideByRegion()) {
-                return first();
-            }
-        }
-        if (!ranges.isEmpty()) {
+        calls++; if (calls == 1 && !(program.isBrief() && divideByRegion())) { return fetch(FIRST_KEYS); } if (calls == 2 && ranges.size() == 1 && reader.byRegion(ranges.getFirst()).size() == 1) { return fetch(SECOND_KEYS); } if (!ranges.isEmpty()) {
             divide();
         }
         while (true) {
@@ -147,12 +141,12 @@ public final class ProgramBatches implements ProgramCursor {
         return true;
     }
 
-    private @Nullable Piece first() {
+    private @Nullable Piece fetch(int keysMax) {
         KeyRange range = ranges.pollFirst();
         if (range == null) {
             return null;
         }
-        SnapshotReader.Run run = reader.run(range, program.code(), FIRST_KEYS);
+        SnapshotReader.Run run = reader.run(range, program.code(), keysMax);
         StatementMemory.need(2L * run.result().length());
         if (run.rest() != null) {
             ranges.addFirst(run.rest());

@@ -68,7 +68,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         this.rules = rules;
         this.rewriter = rewriter;
         ScalarCompiler compiler = new ScalarCompiler(this, rules.contains(PlannerRule.HASH_LISTS));
-        RegionPushdown pushdown = new RegionPushdown(compiler, statistics);
+        RegionPushdown pushdown = new RegionPushdown(compiler, statistics, rules);
         this.builder =
                 new PlanBuilder(
                         compiler,

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.aggregate;
 
+import io.quorate.region.api.KeyRange;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.exec.coprocessor.FragmentResult;
 import io.quorate.sql.exec.runtime.Evaluator;
@@ -105,9 +106,7 @@ public final class FinalAggregateOperator implements Operator {
         if (!frame.admits(part.scan().guard(), Evaluator.NO_ROW)) {
             return true;
         }
-        try (Gathering gathering =
-                Gathering.start(
-                        part, TableScanOperator.rangeOf(part.scan()), keyFilters(part), frame)) {
+        KeyRange range = Gathering.rangeOf(part.scan(), frame); try (Gathering gathering = range == null ? null : Gathering.start(part, range, keyFilters(part), frame)) {
             if (gathering == null) {
                 return false;
             }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Gives the rows that regions chose, as a scan of the table would.
 public final class GatherOperator implements Operator {
     /// Regions compute batches of 1,024 rows and run ahead. If fewer than this are expected, the first are read
-    /// directly.
+    /// directly. An index range is pushed down only if many of its rows will be read.
     private static final int PROBE_ROWS_MAX = 256;
 
     /// How many more a probe reads where a filter may reject some.
@@ -85,12 +85,13 @@ public final class GatherOperator implements Operator {
             isPruned = true;
             return;
         }
-        KeyRange table = TableScanOperator.rangeOf(node.scan());
-        if (expectedRows > 0 && expectedRows <= PROBE_ROWS_MAX) {
+        KeyRange range = Gathering.rangeOf(node.scan(), frame);
+if (range == null) { isPushedDown = true; scan = frame.operator(node.scan()); scan.open(); }
+else if (node.scan() instanceof PlanNode.TableScan && expectedRows > 0 && expectedRows <= PROBE_ROWS_MAX) {
             probeRowsLeft = expectedRows + (node.scan().filter() == null ? 0 : PROBE_SLACK_ROWS);
-            probe = frame.context().transaction().scan(table, false, probeRowsLeft);
+            probe = frame.context().transaction().scan(range, false, probeRowsLeft);
         } else {
-            pushDown(table);
+            pushDown(range);
         }
     }
 
@@ -98,14 +99,17 @@ public final class GatherOperator implements Operator {
         isPushedDown = true;
         gathering = Gathering.start(node, range, keyFilters, frame);
         if (gathering == null) {
-            Operator local = new TableScanOperator(node.scan(), range, frame);
+            Operator local = new TableScanOperator(localScan(), range, frame);
             Meter meter = frame.context().meter();
             scan = meter == null ? local : new MeasuredOperator(local, meter, node.scan());
             scan.open();
         }
     }
 
-    /// Null once the probe is used up; the regions then take the rest of the table.
+    /// Reads ranges of the primary index at the gateway.
+private PlanNode.TableScan localScan() { PlanNode.Scan whole = node.scan(); return new PlanNode.TableScan(whole.table(), whole.alias(), false, whole.filter(), null, whole.rows()); }
+
+/// Null once the probe is used up; the regions then take the rest of the table.
     private @Nullable Object @Nullable [] nextProbed(RowCursor cursor) {
         while (probeRowsLeft > 0) {
             KeyValue found = cursor.next();
@@ -116,7 +120,7 @@ public final class GatherOperator implements Operator {
                 rest =
                         new KeyRange(
                                 found.key().successor(),
-                                TableScanOperator.rangeOf(node.scan()).end());
+                                TableScanOperator.rangeOf(localScan()).end());
             }
             @Nullable Object[] values = TableScanOperator.decode(node.scan().table(), false, found);
             if (frame.passes(node.scan().filter(), values)) {
@@ -158,7 +162,7 @@ public final class GatherOperator implements Operator {
             rows = answer.result();
             row = 0;
             if (rows == null) {
-                scan = new TableScanOperator(node.scan(), answer.range(), frame);
+                scan = new TableScanOperator(localScan(), answer.range(), frame);
                 scan.open();
             }
         }

@@ -1,5 +1,6 @@
 package io.quorate.sql.optimize.physical.scan;
 
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -102,12 +103,10 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
 
     @Override
     public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
-        return PlanOutput.of(
-                scan.read()
-                        .indexScan(
-                                Check.present(directed(required), "the path has the order"),
-                                builder.compiler(),
-                                Metadata.rows(scan)));
+        PlanNode node = scan.read().indexScan(Check.present(directed(required), "the path has the order"), builder.compiler(), Metadata.rows(scan));
+// Regions gain nothing on rows that are all returned, in their order.
+boolean isPushed = path.isClustered() && path.seeks() == 1 && !(required.isOrdered() && path.rest().isEmpty());
+return PlanOutput.of(isPushed && node instanceof PlanNode.IndexScan range ? builder.pushdown().range(range, scan.read().columns(), entries(scan, path, 0) * required.fraction()) : node);
     }
 
     private @Nullable AccessPath directed(Requirement required) {
