@@ -52,10 +52,14 @@ public interface RowPrograms {
         }
 
         /// Takes rows `from` to `to`, exclusive, of a memo. Whether it is [Recall#UNABLE] depends on the memo alone.
-        default Recall recall(Memo memo, int from, int to) { return Recall.UNABLE; }
+        default Recall recall(Memo memo, int from, int to) {
+            return Recall.UNABLE;
+        }
 
         /// Processes the rows that are buffered. False where no further one is wanted.
-        default boolean flush() { return true; }
+        default boolean flush() {
+            return true;
+        }
 
         /// The rows from here on may be asked for as a [#memo].
         default void beginMemo() {}
@@ -68,6 +72,8 @@ public interface RowPrograms {
         }
 
         /// As [#memo], to replace a memo of rows that have changed since. It should serve the runs which that one served.
-        default @Nullable Memo memoReplacing(Memo outdated) { return memo(null); }
+        default @Nullable Memo memoReplacing(Memo outdated) {
+            return memo(null);
+        }
     }
 }

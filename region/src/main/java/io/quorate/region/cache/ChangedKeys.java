@@ -22,7 +22,7 @@ final class ChangedKeys {
         unsorted = keys;
     }
 
-    /// In order, with duplicates.
+    /// Ascending and distinct.
     List<ByteSlice> keys() {
         // Read before `sorted`: if it is null, `sorted` is set.
         Supplier<? extends Collection<ByteSlice>> keys = unsorted;
@@ -30,20 +30,29 @@ final class ChangedKeys {
         if (inOrder == null) {
             inOrder = Check.present(keys, "keys to sort").get().toArray(ByteSlice[]::new);
             Arrays.sort(inOrder);
+            int distinct = 0;
+            for (ByteSlice key : inOrder) {
+                if (distinct == 0 || !key.equals(inOrder[distinct - 1])) {
+                    inOrder[distinct++] = key;
+                }
+            }
+            inOrder = Arrays.copyOf(inOrder, distinct);
             sorted = inOrder;
             unsorted = null;
         }
         return Arrays.asList(inOrder);
     }
 
-    boolean touch(KeyRange range) {
-        int next = firstFrom(range.start());
-        return next < keys().size() && range.contains(keys().get(next));
+    /// Those of some ascending, distinct keys that lie in a range.
+    static List<ByteSlice> within(List<ByteSlice> keys, KeyRange range) {
+        ByteSlice end = range.end();
+        return keys.subList(
+                firstFrom(keys, range.start()), end == null ? keys.size() : firstFrom(keys, end));
     }
 
     /// The position of the first key that is not below this one.
-    int firstFrom(ByteSlice key) {
-        int place = Collections.binarySearch(keys(), key);
+    static int firstFrom(List<ByteSlice> keys, ByteSlice key) {
+        int place = Collections.binarySearch(keys, key);
         return place < 0 ? -place - 1 : place;
     }
 }

@@ -77,8 +77,19 @@ public final class ColumnCache {
         try {
             if (!cached.isInvalid()) {
                 ranges.add(cached);
-                bytes.addAndGet(cached.bytes());
+                bytes.addAndGet(cached.recount());
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Counts the stale keys that a range has gained. False if the cache is too full to keep the range.
+    boolean recount(CachedRange cached) {
+        lock.lock();
+        try {
+            long growth = ranges.contains(cached) ? cached.recount() : 0;
+            return growth == 0 || bytes.addAndGet(growth) - cached.bytes() <= bytesMax;
         } finally {
             lock.unlock();
         }

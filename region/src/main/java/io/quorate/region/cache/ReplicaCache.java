@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The caches of one replica: its ranges in the column cache, its part of the row cache, and its spans of deleted rows.
 ///
-/// Every write to the engine lies between [#beginWrite] and [#endWrite], so cached ranges are invalidated before the write
-/// is visible. A reader registers its [Fill] before it takes its snapshot, so that a concurrent write invalidates the fill.
+/// Every write to the engine lies between [#beginWrite] and [#endWrite], so its keys are marked stale in the cached ranges
+/// before the write is visible. A reader registers its [Fill] before it takes its snapshot, so that the keys of concurrent
+/// writes are stale in what it caches.
 public final class ReplicaCache {
     private final ColumnCache columns;
     private final CachedRows rows;
@@ -69,7 +70,7 @@ public final class ReplicaCache {
         lock.lock();
         try {
             fills.forEach(fill -> fill.note(changes));
-            gone = changedRanges(changes);
+            gone = markStale(changes.keys());
             gone.forEach(cached -> ranges.remove(cached.range().start()));
         } finally {
             lock.unlock();
@@ -77,22 +78,24 @@ public final class ReplicaCache {
         columns.invalidate(gone);
     }
 
-    private List<CachedRange> changedRanges(ChangedKeys changes) {
-        List<ByteSlice> keys = changes.keys();
-        List<CachedRange> changed = new ArrayList<>();
+    /// Returns the ranges that are no longer worth keeping.
+    private List<CachedRange> markStale(List<ByteSlice> keys) {
+        List<CachedRange> gone = new ArrayList<>();
         int next = 0;
         while (next < keys.size()) {
             CachedRange cached = at(keys.get(next));
-            if (cached != null) {
-                changed.add(cached);
+            if (cached != null
+                    && !(cached.markStale(ChangedKeys.within(keys, cached.range()))
+                            && columns.recount(cached))) {
+                gone.add(cached);
             }
             ByteSlice further = ranges.higherKey(keys.get(next));
             if (further == null) {
                 break;
             }
-            next = changes.firstFrom(further);
+            next = ChangedKeys.firstFrom(keys, further);
         }
-        return changed;
+        return gone;
     }
 
     /// The write is in the engine.
@@ -161,12 +164,16 @@ public final class ReplicaCache {
         return before != null && before.getValue().range().contains(key) ? before.getValue() : null;
     }
 
+    /// The cached ranges that contain a key or lie behind it.
+    private Collection<CachedRange> from(ByteSlice key) {
+        CachedRange first = at(key);
+        return ranges.tailMap(first == null ? key : first.range().start(), true).values();
+    }
+
     /// The cached ranges that overlap a range.
     private List<CachedRange> overlapping(KeyRange range) {
         List<CachedRange> found = new ArrayList<>();
-        CachedRange first = at(range.start());
-        ByteSlice from = first == null ? range.start() : first.range().start();
-        for (CachedRange cached : ranges.tailMap(from, true).values()) {
+        for (CachedRange cached : from(range.start())) {
             if (range.end() != null && cached.range().start().compareTo(range.end()) >= 0) {
                 break;
             }
@@ -178,16 +185,18 @@ public final class ReplicaCache {
     /// A range that a reader offers to the cache.
     ///
     /// @param range read completely
-    /// @param keys how many were scanned
-    /// @param newest the timestamp of its newest version, which is in the reader's snapshot
-    public record Candidate(KeyRange range, int keys, Timestamp newest, Memo memo) {}
+    /// @param keys of the memo's rows, ascending
+    /// @param newest the timestamp of the newest record of the keys that are not [excluded][Fill#exclude]
+    public record Candidate(KeyRange range, List<ByteSlice> keys, Timestamp newest, Memo memo) {}
 
-    /// One reader's access to the column cache. It records the writes since it began, and caches no range that they touch.
+    /// One reader's access to the column cache. It records the writes since it began.
     public final class Fill implements AutoCloseable {
         /// A fill is abandoned after this many written keys: each keeps its log entry in memory.
         private static final int KEYS_MAX = 20_000;
 
-        /// Keys with locks. For the reader's own thread.
+        private final CachedRows.Reader heads = rows.reader();
+
+        /// Keys with locks, or with records that the reader does not see. For the reader's own thread.
         private final TreeSet<ByteSlice> excluded = new TreeSet<>();
 
         /// Guarded by the region's lock, as all below.
@@ -210,16 +219,22 @@ public final class ReplicaCache {
             }
         }
 
-        /// The first cached range that starts at or after `from`, ends by `end`, and is valid at `read`.
-        public @Nullable CachedRange next(ByteSlice from, @Nullable ByteSlice end, Timestamp read) {
+        /// The row cache, for stale keys.
+        public CachedRows.Reader heads() {
+            return heads;
+        }
+
+        /// The first cached range that overlaps `wanted` and is valid at `read`.
+        public @Nullable CachedRange next(KeyRange wanted, Timestamp read) {
+            ByteSlice end = wanted.end();
             lock.lock();
             try {
-                for (CachedRange cached : ranges.tailMap(from, true).values()) {
-                    if (cached.isFor(end, read)) {
-                        return cached;
-                    }
+                for (CachedRange cached : from(wanted.start())) {
                     if (end != null && cached.range().start().compareTo(end) >= 0) {
-                        return null;
+                        break;
+                    }
+                    if (cached.isValidAt(read)) {
+                        return cached;
                     }
                 }
                 return null;
@@ -243,23 +258,31 @@ public final class ReplicaCache {
             return keys >= columns.keysMin();
         }
 
-        /// A key is locked, so no range that contains it may be cached.
+        /// A key is locked or has a newer record, so it is stale in a range that this fill caches.
         public void exclude(ByteSlice key) {
             excluded.add(key);
         }
 
-        /// Caches a range, unless it has a lock or was written since the fill began.
-        public void keep(Candidate candidate) {
-            KeyRange range = candidate.range();
-            ByteSlice locked = excluded.ceiling(range.start());
-            if (locked != null && range.contains(locked)) {
-                return;
-            }
-            CachedRange cached = new CachedRange(ReplicaCache.this, candidate, columns.nowNanos());
+        /// Packs a range for [#keep].
+        public CachedRange pack(Candidate candidate) {
+            return new CachedRange(ReplicaCache.this, candidate, columns.nowNanos());
+        }
+
+        /// Caches a range, unless too many of its keys are excluded or were written since the fill began.
+        public void keep(CachedRange cached) {
+            KeyRange range = cached.range();
+            ByteSlice end = range.end();
+            List<ByteSlice> stale =
+                    new ArrayList<>(
+                            end == null
+                                    ? excluded.tailSet(range.start())
+                                    : excluded.subSet(range.start(), end));
+
             List<CachedRange> replaced;
             lock.lock();
             try {
-                if (isAbandoned || changes.stream().anyMatch(written -> written.touch(range))) {
+                changes.forEach(written -> stale.addAll(ChangedKeys.within(written.keys(), range)));
+                if (isAbandoned || !cached.markStale(stale)) {
                     return;
                 }
                 replaced = overlapping(range);

@@ -69,7 +69,7 @@ final class OverlaidScan {
         return new RangeScan.Page(null, rows, null);
     }
 
-    /// As [RangeScan#feed].
+    /// As [FillingScan#feed], but caches nothing.
     ProgramFeed.Fed feed(int keysMax, RowPrograms.Run run, BooleanSupplier hasTime) {
         int keys = 0;
         ByteSlice at = range.start();

@@ -8,6 +8,7 @@ import io.quorate.region.api.RowPrograms.Recall;
 import io.quorate.region.cache.CachedRange;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.skip.SkippingSnapshot;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,25 @@ public final class ProgramFeed {
     /// long the rows are.
     static final long BYTES_PER_KEY = 1_024;
 
-    private ProgramFeed() {}
+    private final SkippingSnapshot snapshot;
+    private final ReadView view;
+    private final RowPrograms.Run run;
+    private final BooleanSupplier hasTime;
+    private final ReplicaCache.Fill fill;
+    private boolean wantsMore = true;
+
+    private ProgramFeed(
+            SkippingSnapshot snapshot,
+            ReadView view,
+            RowPrograms.Run run,
+            BooleanSupplier hasTime,
+            ReplicaCache.Fill fill) {
+        this.snapshot = snapshot;
+        this.view = view;
+        this.run = run;
+        this.hasTime = hasTime;
+        this.fill = fill;
+    }
 
     /// What came of [#run].
     ///
@@ -42,47 +61,115 @@ public final class ProgramFeed {
             RowPrograms.Run run,
             BooleanSupplier hasTime,
             ReplicaCache.Fill fill) {
+        return new ProgramFeed(snapshot, view, run, hasTime, fill).feed(range, keysMax);
+    }
+
+    private Fed feed(KeyRange range, int keysMax) {
         int work = 0;
         ByteSlice at = range.start();
-        boolean isInTime = true;
-        while (at != null && isInTime && work < keysMax) {
-            CachedRange next = fill.next(at, range.end(), view.read());
-            CachedRange here = next != null && next.range().start().equals(at) ? next : null;
-            RowPrograms.Memo memo = here == null ? null : here.memo();
-            Recall recall = memo == null ? Recall.UNABLE : run.recall(memo);
-            if (here != null && recall != Recall.UNABLE) {
-                fill.use(here);
-                work += 1 + here.keys() / RECALLED_PER_KEY;
-                at = behind(here.range(), range);
-                isInTime = hasTime.getAsBoolean();
-                if (recall == Recall.ENOUGH) {
-                    break;
+        do {
+            KeyRange rest = new KeyRange(at, range.end());
+            CachedRange next = fill.next(rest, view.read());
+            KeyRange part;
+            Fed fed;
+            if (next != null && next.range().contains(at)) {
+                part = next.range().intersect(rest);
+                fed = recall(next, part);
+                if (fed == null) {
+                    fed =
+                            scan(
+                                    part,
+                                    Math.max(2 * FillingScan.ENTRY_KEYS_MAX, keysMax - work),
+                                    next);
                 }
-                continue;
+            } else {
+                part = next == null ? rest : new KeyRange(at, next.range().start());
+                fed =
+                        scan(
+                                part,
+                                Math.max(
+                                        keysMax - work,
+                                        Math.min(keysMax, FillingScan.ENTRY_KEYS_MAX)),
+                                null);
             }
-            ByteSlice nextStart = next == null ? range.end() : next.range().start();
-            KeyRange uncached = here == null ? new KeyRange(at, nextStart) : here.range();
-            Fed fed =
-                    RangeScan.feed(
-                            snapshot,
-                            uncached,
-                            here == null ? keysMax - work : Math.max(here.keys(), keysMax - work),
-                            view,
-                            run,
-                            hasTime,
-                            fill,
-                            memo);
             work += fed.work();
-            if (fed.blocking() != null) {
-                return fed;
+            if (fed.blocking() != null || fed.resumeAt() != null) {
+                return new Fed(fed.blocking(), fed.resumeAt(), work);
             }
-            if (fed.resumeAt() != null) {
-                return new Fed(null, fed.resumeAt(), work);
-            }
-            at = behind(uncached, range);
-            isInTime = hasTime.getAsBoolean();
-        }
+            at = behind(part, range);
+        } while (at != null
+                && wantsMore
+                && run.flush()
+                && hasTime.getAsBoolean()
+                && work < keysMax);
         return new Fed(null, at, work);
+    }
+
+    /// Feeds a part of a cached range, with the stale rows from the snapshot. Null if the part must be scanned instead.
+    private @Nullable Fed recall(CachedRange cached, KeyRange part) {
+        RowPrograms.Memo memo = cached.memo();
+        if (memo == null) {
+            return null;
+        }
+        List<ByteSlice> stale = cached.staleKeys(part);
+        boolean isWhole = part.equals(cached.range());
+        int work = 1 + cached.rows() / RECALLED_PER_KEY;
+        if (isWhole && stale.isEmpty()) {
+            Recall recall = run.recall(memo);
+            if (recall == Recall.UNABLE) {
+                return null;
+            }
+            fill.use(cached);
+            wantsMore = recall == Recall.MORE;
+            return new Fed(null, null, work);
+        }
+        if (run.recall(memo, 0, 0) == Recall.UNABLE
+                || isWhole && cached.isDueForRefill(stale.size()) && fill.hasRoom()) {
+            return null;
+        }
+        PointReads.Found current =
+                PointReads.read(
+                        snapshot.engine(),
+                        part,
+                        stale,
+                        FillingScan.ENTRY_BYTES_MAX,
+                        view,
+                        fill.heads());
+        if (current.blocking() != null) {
+            return new Fed(current.blocking(), null, work);
+        }
+        if (current.values().size() < stale.size()) {
+            return null;
+        }
+        fill.use(cached);
+        int row = cached.rowsBefore(part.start());
+        for (int i = 0; i < stale.size(); i++) {
+            ByteSlice key = stale.get(i);
+            ByteSlice value = current.values().get(i);
+            if (!recall(memo, row, cached.rowsBefore(key))) {
+                return new Fed(null, key, work);
+            }
+            if (value != null && !run.take(key, value)) {
+                return new Fed(null, key.successor(), work);
+            }
+            row = cached.rowsBefore(key.successor());
+        }
+        wantsMore = recall(memo, row, cached.rowsBefore(part.end()));
+        return new Fed(null, null, work + stale.size());
+    }
+
+    private boolean recall(RowPrograms.Memo memo, int from, int to) {
+        return from == to || run.recall(memo, from, to) == Recall.MORE;
+    }
+
+    /// @param replaced the cached range that contains the part; null if there is none
+    private Fed scan(KeyRange part, int keysMax, @Nullable CachedRange replaced) {
+        try (RangeScan scan = RangeScan.forwards(snapshot, part, view)) {
+            return view.committed().isEmpty()
+                    ? new FillingScan(scan, part, view.read(), run, hasTime, fill)
+                            .feed(keysMax, replaced == null ? null : replaced.memo())
+                    : new OverlaidScan(snapshot, part, view, scan).feed(keysMax, run, hasTime);
+        }
     }
 
     /// Where it goes on after a part of the range; null at its end.

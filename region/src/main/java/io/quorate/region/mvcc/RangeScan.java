@@ -5,8 +5,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.region.api.RowPrograms;
-import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.layout.KeyRecords;
 import io.quorate.region.layout.NewestSection;
@@ -16,7 +14,6 @@ import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// without a row are reported to the [SkippingCursor], so that the next scan jumps them.
 public final class RangeScan implements AutoCloseable {
 
-    private static final int KEYS_PER_PAUSE = 128;
-
     /// [#scanEach] stops inside a range only this far beyond its page. A reader that resumes there asks for the full limit
     /// again, and would read a long range to its end.
     private static final int PAGES_PER_RANGE_MAX = 8;
-
-    /// The most keys in one entry of the column cache.
-    private static final int KEYS_PER_CACHED_RANGE = 1_024;
 
     private final SkippingSnapshot snapshot;
     private final KeyRange range;
@@ -100,24 +92,9 @@ public final class RangeScan implements AutoCloseable {
         }
     }
 
-    /// As [ProgramFeed#run], for a range that is not cached.
-    ///
-    /// @param earlier of the rows of the whole range; null if there is none
-    static ProgramFeed.Fed feed(
-            SkippingSnapshot snapshot,
-            KeyRange range,
-            int keysMax,
-            ReadView view,
-            RowPrograms.Run run,
-            BooleanSupplier hasTime,
-            ReplicaCache.Fill fill,
-            RowPrograms.@Nullable Memo earlier) {
-        try (RangeScan scan = new RangeScan(snapshot, range, view.opaque(), false)) {
-            if (!view.committed().isEmpty()) {
-                return new OverlaidScan(snapshot, range, view, scan).feed(keysMax, run, hasTime);
-            }
-            return scan.feed(keysMax, run, hasTime, fill, earlier);
-        }
+    /// For reading key by key. Close it.
+    static RangeScan forwards(SkippingSnapshot snapshot, KeyRange range, ReadView view) {
+        return new RangeScan(snapshot, range, view.opaque(), false);
     }
 
     /// For [#look] at the newest versions. Close it.
@@ -131,67 +108,13 @@ public final class RangeScan implements AutoCloseable {
         writes.close();
     }
 
-    private ProgramFeed.Fed feed(
-            int keysMax,
-            RowPrograms.Run run,
-            BooleanSupplier hasTime,
-            ReplicaCache.Fill fill,
-            RowPrograms.@Nullable Memo earlier) {
+    /// Stands on the key that is [visited][#visit] next.
+    SkippingCursor cursor() {
+        return writes;
+    }
 
-        List<ReplicaCache.Candidate> candidates = new ArrayList<>();
-        ByteSlice from = range.start();
-        boolean wantsMore = true;
-        boolean isInTime = true;
-        int left = keysMax;
-        writes.begin();
-        while (left > 0 && isInTime && wantsMore && writes.valid()) {
-            boolean caches = fill.hasRoom();
-            if (caches) {
-                run.beginMemo();
-            }
-            Timestamp newest = Timestamp.ZERO;
-            ByteSlice last = writes.key();
-            int keys = 0;
-            long bytes = 0;
-            while (keys < Math.min(left, KEYS_PER_CACHED_RANGE) && wantsMore && writes.valid()) {
-                last = writes.key();
-                ByteSlice value = visit(last);
-                newest = Timestamp.max(newest, newestOfKey);
-                if (value != null) {
-                    wantsMore = run.take(last, value);
-                    bytes += value.length();
-                }
-
-                if (++keys % KEYS_PER_PAUSE == 0) {
-                    isInTime = hasTime.getAsBoolean();
-                }
-            }
-            // An older reader may see rows in a span that was jumped.
-            newest = Timestamp.max(newest, writes.newestSkipped());
-            left -= keys + (int) (bytes / ProgramFeed.BYTES_PER_KEY);
-            boolean isLast = wantsMore && !writes.valid();
-            ByteSlice behind = isLast ? range.end() : last.successor();
-            boolean isWorthIt = caches && fill.isWorth(keys);
-            RowPrograms.Memo memo =
-                    isWorthIt && !newest.isAfter(view.read())
-                            ? run.memo(isLast && from.equals(range.start()) ? earlier : null)
-                            : null;
-            if (memo != null) {
-                candidates.add(
-                        new ReplicaCache.Candidate(new KeyRange(from, behind), keys, newest, memo));
-            }
-            if (behind != null) {
-                from = behind;
-            }
-        }
-        boolean isDone = wantsMore && !writes.valid();
-        LockInfo blocking =
-                firstBlocking(isDone ? range : new KeyRange(range.start(), from), fill::exclude);
-        if (blocking != null) {
-            return new ProgramFeed.Fed(blocking, null, keysMax);
-        }
-        candidates.forEach(fill::keep);
-        return new ProgramFeed.Fed(null, isDone ? null : from, keysMax - left);
+    Timestamp newestOfKey() {
+        return newestOfKey;
     }
 
     /// What the versions alone show of up to `keysMax` keys from one on; the value is null where there is none.
@@ -290,7 +213,7 @@ public final class RangeScan implements AutoCloseable {
     }
 
     /// @param passed told the keys of the locks before it
-    private @Nullable LockInfo firstBlocking(KeyRange read, Consumer<ByteSlice> passed) {
+    @Nullable LockInfo firstBlocking(KeyRange read, Consumer<ByteSlice> passed) {
         try (SkippingCursor locks = snapshot.locks(read, reverse)) {
             for (locks.begin(); locks.valid(); locks.passLock()) {
                 LockRecord lock = LockRecord.decode(locks.value());
@@ -305,7 +228,7 @@ public final class RangeScan implements AutoCloseable {
     }
 
     /// The value of the key on which the cursor stands, or null. Leaves it on the next key.
-    private @Nullable ByteSlice visit(ByteSlice key) {
+    @Nullable ByteSlice visit(ByteSlice key) {
         Cancellation.step();
         ByteSlice newest = writes.value();
         newestOfKey = NewestSection.commit(newest);

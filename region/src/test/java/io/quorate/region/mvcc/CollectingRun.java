@@ -5,6 +5,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowPrograms;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A coprocessor run that collects its rows, and puts them into the column cache as they are.
@@ -12,6 +13,10 @@ final class CollectingRun implements RowPrograms.Run {
     private final List<KeyValue> rows = new ArrayList<>();
     private int batchStart;
     private int cacheHits;
+    private int rowsTaken;
+
+    /// Given the number of rows that were just taken.
+    private final IntPredicate wantsMore;
 
     private record Batch(List<KeyValue> rows) implements RowPrograms.Memo {
         @Override
@@ -20,8 +25,21 @@ final class CollectingRun implements RowPrograms.Run {
         }
     }
 
+    CollectingRun() {
+        this(_ -> true);
+    }
+
+    CollectingRun(IntPredicate wantsMore) {
+        this.wantsMore = wantsMore;
+    }
+
     List<KeyValue> rows() {
         return rows;
+    }
+
+    /// How many rows did not come from the cache.
+    int rowsTaken() {
+        return rowsTaken;
     }
 
     int cacheHits() {
@@ -36,14 +54,20 @@ final class CollectingRun implements RowPrograms.Run {
     @Override
     public boolean take(ByteSlice key, ByteSlice value) {
         rows.add(new KeyValue(key, value));
-        return true;
+        rowsTaken++;
+        return wantsMore.test(1);
     }
 
     @Override
     public RowPrograms.Recall recall(RowPrograms.Memo memo) {
-        rows.addAll(((Batch) memo).rows());
+        return recall(memo, 0, ((Batch) memo).rows().size());
+    }
+
+    @Override
+    public RowPrograms.Recall recall(RowPrograms.Memo memo, int from, int to) {
+        rows.addAll(((Batch) memo).rows().subList(from, to));
         cacheHits++;
-        return RowPrograms.Recall.MORE;
+        return wantsMore.test(to - from) ? RowPrograms.Recall.MORE : RowPrograms.Recall.ENOUGH;
     }
 
     @Override

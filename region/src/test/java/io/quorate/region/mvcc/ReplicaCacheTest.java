@@ -3,9 +3,11 @@ package io.quorate.region.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.StorageEngine;
@@ -26,13 +28,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /// A scan gets the same rows from the column cache as from the engine.
 class ReplicaCacheTest {
     private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 4;
-    private static final int STEPS = 300;
+    private static final int STEPS = 150;
     private static final int KEYS = 3_000;
     private static final int KEYS_MIN = 100;
 
@@ -49,12 +52,12 @@ class ReplicaCacheTest {
 
         private int cacheHits;
 
-        World(long seed) {
+        /// The transactions that have locked a key to write it, by that key.
+        private final TreeMap<ByteSlice, Timestamp> writeLocks = new TreeMap<>();
+
+        World(long seed, long cacheBytes) {
             random = new Random(seed);
-            cache =
-                    new ReplicaCache(
-                            new ColumnCache(clock, random.nextInt(40_000), KEYS_MIN),
-                            new RowCache(0));
+            cache = new ReplicaCache(new ColumnCache(clock, cacheBytes, KEYS_MIN), new RowCache(0));
             EngineBatch first = new EngineBatch();
             for (int i = 0; i < KEYS; i++) {
                 put(first, key(i), i);
@@ -106,8 +109,15 @@ class ReplicaCacheTest {
         private List<ByteSlice> keys() {
             int from = random.nextInt(KEYS);
             List<ByteSlice> keys = new ArrayList<>();
-            for (int i = 0; i <= random.nextInt(3); i++) {
-                keys.add(key(from + i * random.nextInt(200)));
+            int spread = 1 + random.nextInt(300);
+            for (int left = 1 + random.nextInt(random.nextInt(5) == 0 ? 150 : 4);
+                    left > 0;
+                    left--) {
+                ByteSlice key = key(from + random.nextInt(spread));
+                key = random.nextInt(4) == 0 ? key.successor() : key;
+                if (!writeLocks.containsKey(key) && !keys.contains(key)) {
+                    keys.add(key);
+                }
             }
             return keys;
         }
@@ -133,18 +143,25 @@ class ReplicaCacheTest {
             writing = List.of();
         }
 
-        /// Takes a lock that is in nobody's way, or gives it back.
+        /// Takes a lock, or rolls one back.
         private void lock() {
             if (!writing.isEmpty()) {
                 return;
             }
-            ByteSlice key = key(random.nextInt(KEYS));
+            boolean takes = writeLocks.size() <= random.nextInt(3);
+            ByteSlice key = takes ? key(random.nextInt(KEYS)) : writeLocks.firstKey();
+            writeLocks.remove(key);
             cache.beginWrite(() -> List.of(key));
             EngineBatch batch = new EngineBatch();
-            if (random.nextBoolean()) {
+            if (takes) {
+                boolean writes = random.nextBoolean();
+                if (writes) {
+                    time += 2;
+                    writeLocks.put(key, new Timestamp(time));
+                }
                 LockRecord lock =
                         new LockRecord(
-                                LockKind.LOCK,
+                                writes ? LockKind.DELETE : LockKind.LOCK,
                                 new Timestamp(time),
                                 key,
                                 1,
@@ -165,15 +182,18 @@ class ReplicaCacheTest {
             int first = random.nextInt(3) == 0 ? random.nextInt(KEYS) : 0;
             int last = random.nextInt(3) == 0 ? first + random.nextInt(KEYS) : KEYS;
             KeyRange range = new KeyRange(key(first), last < KEYS ? key(last) : null);
+            boolean commits = random.nextInt(4) == 0;
             List<KeyValue> expected =
                     read(
                             new ReplicaCache(new ColumnCache(clock, 0, KEYS_MIN), new RowCache(0)),
                             range,
                             at,
+                            commits,
                             0);
-            List<KeyValue> found = read(cache, range, at, random.nextInt(3));
+            List<KeyValue> found = read(cache, range, at, commits, random.nextInt(3));
             if (!found.equals(expected)) {
                 assertThat(different(found, expected)).isEqualTo(different(expected, found));
+                assertThat(found).isEqualTo(expected);
             }
         }
 
@@ -184,18 +204,25 @@ class ReplicaCacheTest {
             return left;
         }
 
+        /// @param commits whether the reader learns that the transactions in its way have committed
         private List<KeyValue> read(
-                ReplicaCache rows, KeyRange range, Timestamp at, int disturbance) {
-            CollectingRun run = new CollectingRun();
+                ReplicaCache rows, KeyRange range, Timestamp at, boolean commits, int disturbance) {
+            CollectingRun run = new CollectingRun(taken -> random.nextInt(KEYS) >= taken);
+            List<Timestamp> resolved = new ArrayList<>();
+            List<CommittedTxn> committed = new ArrayList<>();
             ByteSlice from = range.start();
-            while (from != null) {
+            int requests = 0;
+            while (from != null && range.contains(from)) {
+                int before = run.rows().size();
                 try (ReplicaCache.Fill look = rows.beginFill();
                         EngineSnapshot snapshot = engine.snapshot()) {
                     // Later than all who read now.
-                    if (disturbance == 2 && writing.isEmpty()) {
+                    // Only some requests are disturbed, since a write may start another read.
+                    boolean isDisturbed = requests++ < 2;
+                    if (isDisturbed && disturbance == 2 && writing.isEmpty()) {
                         announce();
                     }
-                    if (disturbance > 0 && !writing.isEmpty()) {
+                    if (isDisturbed && disturbance > 0 && !writing.isEmpty()) {
                         write();
                     }
                     ProgramFeed.Fed fed =
@@ -203,17 +230,59 @@ class ReplicaCacheTest {
                                     SkippingSnapshot.plain(snapshot),
                                     new KeyRange(from, range.end()),
                                     1 + random.nextInt(2 * KEYS),
-                                    new ReadView(at, List.of()),
+                                    new ReadView(at, resolved, committed, false),
                                     run,
                                     () -> random.nextInt(8) > 0,
                                     look);
-                    assertThat(fed.blocking()).isNull();
-                    from = fed.resumeAt();
+                    LockInfo lock = fed.blocking();
+                    if (lock == null) {
+                        from = fed.resumeAt();
+                        continue;
+                    }
+                    run.rows().subList(before, run.rows().size()).clear();
+                    if (commits) {
+                        committed.add(new CommittedTxn(lock.start(), at));
+                    } else {
+                        resolved.add(lock.start());
+                    }
                 }
             }
             cacheHits += run.cacheHits();
             return run.rows();
         }
+    }
+
+    @Test
+    void changedRowCostsOneRow() {
+        World world = new World(0, Long.MAX_VALUE);
+        assertThat(rowsFromEngine(world, KeyRange.ALL)).isGreaterThan(KEYS / 2);
+        world.writing = List.of(World.key(1_500));
+        world.cache.beginWrite(() -> List.of(World.key(1_500)));
+        world.write();
+        assertThat(rowsFromEngine(world, KeyRange.ALL)).isEqualTo(1);
+    }
+
+    @Test
+    void partOfCachedRangeIsNotRead() {
+        World world = new World(0, Long.MAX_VALUE);
+        rowsFromEngine(world, KeyRange.ALL);
+        assertThat(rowsFromEngine(world, new KeyRange(World.key(700), World.key(2_300)))).isZero();
+    }
+
+    private static int rowsFromEngine(World world, KeyRange range) {
+        CollectingRun run = new CollectingRun();
+        try (ReplicaCache.Fill fill = world.cache.beginFill();
+                EngineSnapshot snapshot = world.engine.snapshot()) {
+            ProgramFeed.run(
+                    SkippingSnapshot.plain(snapshot),
+                    range,
+                    2 * KEYS,
+                    new ReadView(new Timestamp(world.time + 1), List.of()),
+                    run,
+                    () -> true,
+                    fill);
+        }
+        return run.rowsTaken();
     }
 
     /// However many keys are asked for, a request ends in time.
@@ -263,7 +332,7 @@ class ReplicaCacheTest {
     void cachedRowsEqualStoredRows() {
         int cacheHits = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
-            World world = new World(seed);
+            World world = new World(seed, 20_000 * (1 + seed % 4));
             for (int step = 0; step < STEPS; step++) {
                 try {
                     world.step();

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// wanted. The rest is cut into parts, of which some are worked on at once, each by a thread that runs
 /// ahead of the reader until [#AHEAD_BYTES_MAX] wait for it.
 public final class ProgramBatches implements ProgramCursor {
-    private static final int FIRST_KEYS = 1_024; private static final int SECOND_KEYS = 4_096;
+    private static final int FIRST_KEYS = 1_024;
+    private static final int SECOND_KEYS = 4_096;
 
     /// What a region does for one request. It takes some ten milliseconds, longer where a program computes
     /// much for each row.
@@ -93,7 +94,14 @@ public final class ProgramBatches implements ProgramCursor {
 
     @Override
     public @Nullable Piece next() {
-        calls++; if (calls == 1 && !(program.isBrief() && divideByRegion())) { return fetch(FIRST_KEYS); } if (calls == 2 && ranges.size() == 1 && reader.byRegion(ranges.getFirst()).size() == 1) { return fetch(SECOND_KEYS); } if (!ranges.isEmpty()) {
+        calls++;
+        if (calls == 1 && !(program.isBrief() && divideByRegion())) {
+            return fetch(FIRST_KEYS);
+        }
+        if (calls == 2 && ranges.size() == 1 && reader.byRegion(ranges.getFirst()).size() == 1) {
+            return fetch(SECOND_KEYS);
+        }
+        if (!ranges.isEmpty()) {
             divide();
         }
         while (true) {

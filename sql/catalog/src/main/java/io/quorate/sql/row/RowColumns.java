@@ -149,7 +149,12 @@ public final class RowColumns {
         }
     }
 
-    private static void setValue(Column column, int row, ByteSlice value, ByteReader in, int length) { if (!column.isNumber()) { column.setEncoded(row, value, in.position(), in.position() + length); in.skip(length); } else if ( column.type().kind() != TypeKind.BOOL) {
+    private static void setValue(
+            Column column, int row, ByteSlice value, ByteReader in, int length) {
+        if (!column.isNumber()) {
+            column.setEncoded(row, value, in.position(), in.position() + length);
+            in.skip(length);
+        } else if (column.type().kind() != TypeKind.BOOL) {
             column.setNumber(row, ValueEncoding.readNumber(in));
         } else {
             column.setNumber(row, in.getBoolean() ? 1 : 0);

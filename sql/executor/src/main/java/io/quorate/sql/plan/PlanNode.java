@@ -44,15 +44,17 @@ public sealed interface PlanNode {
     }
 
     /// Reads a table, directly or through an index.
-sealed interface Scan extends Leaf { TableRows table();
+    sealed interface Scan extends Leaf {
+        TableRows table();
 
-String alias();
+        String alias();
 
-@Nullable Scalar filter();
+        @Nullable Scalar filter();
 
-@Nullable PartitionGuard guard(); }
+        @Nullable PartitionGuard guard();
+    }
 
-/// Every row of a table.
+    /// Every row of a table.
     ///
     /// @param withKey whether the row's key follows its columns
     /// @param guard null unless the table is a partition that may be pruned
@@ -60,7 +62,10 @@ String alias();
             TableRows table,
             String alias,
             boolean withKey,
-            @Nullable Scalar filter, @Nullable PartitionGuard guard, double rows) implements Scan {}
+            @Nullable Scalar filter,
+            @Nullable PartitionGuard guard,
+            double rows)
+            implements Scan {}
 
     /// The rows of a table that an index leads to.
     record IndexScan(
@@ -70,9 +75,13 @@ String alias();
             IndexAccess access,
             @Nullable Scalar filter,
             double rows)
-            implements Scan { @Override public @Nullable PartitionGuard guard() { return access.guard(); }
+            implements Scan {
+        @Override
+        public @Nullable PartitionGuard guard() {
+            return access.guard();
+        }
 
-/// Whether the entries tell all, and no row is looked up.
+        /// Whether the entries tell all, and no row is looked up.
         public boolean isIndexOnly() {
             return !withKey && !access.index().primary() && table.isCoveredBy(access.index());
         }
@@ -233,13 +242,14 @@ String alias();
     ///
     /// @param part what they do, for EXPLAIN
     /// @param scan what is done instead where they cannot: the rows that `part` begins with. An index scan is of one
-///     ascending range, and of the primary index unless the regions give groups
+    ///     ascending range, and of the primary index unless the regions give groups
     /// @param fragment what they are sent, once `arguments` have values, which it has as [io.quorate.sql.algebra.Expr.Correlated]
     /// @param arguments without a row
     /// @param positions in the rows of `scan` of the columns that they give; empty for groups
     /// @param limit how many rows are wanted behind `offset`; null for all
     record Gather(
-            PlanNode part, Scan scan,
+            PlanNode part,
+            Scan scan,
             Fragment fragment,
             List<Scalar> arguments,
             List<Integer> positions,

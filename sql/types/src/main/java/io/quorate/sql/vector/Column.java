@@ -1,10 +1,10 @@
 package io.quorate.sql.vector;
 
-import io.quorate.sql.type.encoding.ValueEncoding;
-import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +16,9 @@ public final class Column {
     private static final @Nullable Object[] NO_OBJECTS = new Object[0];
 
     private static final @Nullable ByteSlice[] NO_SOURCES = new ByteSlice[0];
-private static final int[] NO_OFFSETS = new int[0];
+    private static final int[] NO_OFFSETS = new int[0];
 
-private final SqlType type;
+    private final SqlType type;
     private final boolean isNumber;
     private final boolean isBoolean;
     private long[] numbers;
@@ -27,10 +27,11 @@ private final SqlType type;
     /// Of numbers only: an object that is not there is null itself.
     private boolean[] nulls;
 
-/// The bytes that contain each encoded value, from its start to its end. Empty until a value is set encoded.
-private @Nullable ByteSlice[] sources = NO_SOURCES;
-private int[] starts = NO_OFFSETS;
-private int[] ends = NO_OFFSETS;
+    /// The bytes that contain each encoded value, from its start to its end. Empty until a value is set encoded.
+    private @Nullable ByteSlice[] sources = NO_SOURCES;
+
+    private int[] starts = NO_OFFSETS;
+    private int[] ends = NO_OFFSETS;
 
     public Column(SqlType type, int capacity) {
         this.type = type;
@@ -107,7 +108,10 @@ private int[] ends = NO_OFFSETS;
     public @Nullable Object get(int row) {
         if (!isNumber) {
             ByteSlice stored = objects[row] == null ? stored(row) : null;
-if (stored != null) { objects[row] = ValueEncoding.decode(type, stored); } return objects[row];
+            if (stored != null) {
+                objects[row] = ValueEncoding.decode(type, stored);
+            }
+            return objects[row];
         }
         if (nulls[row]) {
             return null;
@@ -128,38 +132,76 @@ if (stored != null) { objects[row] = ValueEncoding.decode(type, stored); } retur
         }
     }
 
-    private void setObject(int row, @Nullable Object value) { objects[row] = value; if (row < sources.length) { sources[row] = null; } }
+    private void setObject(int row, @Nullable Object value) {
+        objects[row] = value;
+        if (row < sources.length) {
+            sources[row] = null;
+        }
+    }
 
-/// Sets an object by its stored encoding, which lies in `source` from `start` to `end`.
-public void setEncoded(int row, ByteSlice source, int start, int end) {
- if (row >= sources.length) { growSources(); }
- objects[row] = null; sources[row] = source; starts[row] = start; ends[row] = end; }
+    /// Sets an object by its stored encoding, which lies in `source` from `start` to `end`.
+    public void setEncoded(int row, ByteSlice source, int start, int end) {
+        if (row >= sources.length) {
+            growSources();
+        }
+        objects[row] = null;
+        sources[row] = source;
+        starts[row] = start;
+        ends[row] = end;
+    }
 
-/// Sets `count` objects from row `at` on, whose encodings lie between consecutive offsets from `offsets[from]` on.
-void setEncoded(int at, int count, ByteSlice source, int[] offsets, int from) {
- if (at + count > sources.length) { growSources(); }
- Arrays.fill(objects, at, at + count, null); Arrays.fill(sources, at, at + count, source);
- System.arraycopy(offsets, from, starts, at, count); System.arraycopy(offsets, from + 1, ends, at, count); }
+    /// Sets `count` objects from row `at` on, whose encodings lie between consecutive offsets from `offsets[from]` on.
+    void setEncoded(int at, int count, ByteSlice source, int[] offsets, int from) {
+        if (at + count > sources.length) {
+            growSources();
+        }
+        Arrays.fill(objects, at, at + count, null);
+        Arrays.fill(sources, at, at + count, source);
+        System.arraycopy(offsets, from, starts, at, count);
+        System.arraycopy(offsets, from + 1, ends, at, count);
+    }
 
-private void growSources() { sources = Arrays.copyOf(sources, objects.length); starts = Arrays.copyOf(starts, objects.length); ends = Arrays.copyOf(ends, objects.length); }
+    private void growSources() {
+        sources = Arrays.copyOf(sources, objects.length);
+        starts = Arrays.copyOf(starts, objects.length);
+        ends = Arrays.copyOf(ends, objects.length);
+    }
 
-/// As [#get], but the value does not keep the bytes around its own alive.
-public @Nullable Object getDetached(int row) { ByteSlice stored = stored(row);
- return stored == null ? get(row) : ValueEncoding.decode(type, ByteSlice.wrap(stored.toByteArray())); }
+    /// As [#get], but the value does not keep the bytes around its own alive.
+    public @Nullable Object getDetached(int row) {
+        ByteSlice stored = stored(row);
+        return stored == null
+                ? get(row)
+                : ValueEncoding.decode(type, ByteSlice.wrap(stored.toByteArray()));
+    }
 
-/// The length of a value that was set encoded; 0 for any other.
-public int encodedBytes(int row) { return source(row) == null ? 0 : ends[row] - starts[row]; }
+    /// The length of a value that was set encoded; 0 for any other.
+    public int encodedBytes(int row) {
+        return source(row) == null ? 0 : ends[row] - starts[row];
+    }
 
-/// The stored encoding of an object; null for NULL.
-@Nullable ByteSlice encoded(int row) { ByteSlice stored = stored(row); Object value = objects[row];
- if (stored != null || value == null) { return stored; }
- ByteWriter out = new ByteWriter(16); ValueEncoding.encode(type, value, out); return out.intoSlice(); }
+    /// The stored encoding of an object; null for NULL.
+    @Nullable ByteSlice encoded(int row) {
+        ByteSlice stored = stored(row);
+        Object value = objects[row];
+        if (stored != null || value == null) {
+            return stored;
+        }
+        ByteWriter out = new ByteWriter(16);
+        ValueEncoding.encode(type, value, out);
+        return out.intoSlice();
+    }
 
-private @Nullable ByteSlice stored(int row) { ByteSlice source = source(row); return source == null ? null : source.slice(starts[row], ends[row]); }
+    private @Nullable ByteSlice stored(int row) {
+        ByteSlice source = source(row);
+        return source == null ? null : source.slice(starts[row], ends[row]);
+    }
 
-private @Nullable ByteSlice source(int row) { return row < sources.length ? sources[row] : null; }
+    private @Nullable ByteSlice source(int row) {
+        return row < sources.length ? sources[row] : null;
+    }
 
-/// All numbers there is room for.
+    /// All numbers there is room for.
     long[] numbers() {
         return numbers;
     }

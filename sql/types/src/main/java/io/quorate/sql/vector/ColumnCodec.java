@@ -88,12 +88,21 @@ public final class ColumnCodec {
     }
 
     private static void writeObjects(Column column, int count, ByteWriter out) {
-        for (int row = 0; row < count; row++) { writeObject(column, row, out); } }
+        for (int row = 0; row < count; row++) {
+            writeObject(column, row, out);
+        }
+    }
 
-/// Appends one value to a column of objects.
-public static void writeObject(Column column, int row, ByteWriter out) { ByteSlice value = column.encoded(row); out.putBoolean(value != null); if (value != null) { out.putBytes(value); } }
+    /// Appends one value to a column of objects.
+    public static void writeObject(Column column, int row, ByteWriter out) {
+        ByteSlice value = column.encoded(row);
+        out.putBoolean(value != null);
+        if (value != null) {
+            out.putBytes(value);
+        }
+    }
 
-private static void readObjects(Column column, int count, ByteReader in) {
+    private static void readObjects(Column column, int count, ByteReader in) {
         for (int row = 0; row < count; row++) {
             column.set(
                     row,

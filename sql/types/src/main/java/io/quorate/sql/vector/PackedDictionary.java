@@ -1,53 +1,73 @@
 package io.quorate.sql.vector;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.ValueEncoding;
-import io.quorate.sql.type.SqlType;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import io.quorate.common.bytes.ByteSlice;
-
 
 /// Objects of which few differ: each distinct one is decoded once, and a row has its number.
 final class PackedDictionary implements PackedColumn {
-private static final int OWN_BYTES = 96;
+    private static final int OWN_BYTES = 96;
 
-/// As many as a byte can tell apart, besides NULL.
-private static final int DISTINCT_MAX = 255;
+    /// As many as a byte can tell apart, besides NULL.
+    private static final int DISTINCT_MAX = 255;
 
-/// How often a value must occur on average.
-private static final int REPEATS_MIN = 4;
+    /// How often a value must occur on average.
+    private static final int REPEATS_MIN = 4;
 
-/// What an object takes beside its bytes.
-private static final int OBJECT_BYTES = 64;
+    /// What an object takes beside its bytes.
+    private static final int OBJECT_BYTES = 64;
 
-/// NULL first.
-private final @Nullable Object[] distinct;
+    /// NULL first.
+    private final @Nullable Object[] distinct;
 
-private final byte[] numbers;
-private final long bytes;
+    private final byte[] numbers;
+    private final long bytes;
 
-private PackedDictionary(SqlType type, List<ByteSlice> encoded, byte[] numbers) { this.numbers = numbers;
- distinct = new Object[encoded.size() + 1]; long size = OWN_BYTES + (long) numbers.length;
- for (int i = 0; i < encoded.size(); i++) {
-  // The copy keeps a value that shares its bytes from retaining its row.
-  ByteSlice own = ByteSlice.wrap(encoded.get(i).toByteArray());
-  distinct[i + 1] = ValueEncoding.decode(type, own); size += OBJECT_BYTES + Math.max(2L * own.length(), ValueSize.estimate(distinct[i + 1])); }
- bytes = size; }
+    private PackedDictionary(SqlType type, List<ByteSlice> encoded, byte[] numbers) {
+        this.numbers = numbers;
+        distinct = new Object[encoded.size() + 1];
+        long size = OWN_BYTES + (long) numbers.length;
+        for (int i = 0; i < encoded.size(); i++) {
+            // The copy keeps a value that shares its bytes from retaining its row.
+            ByteSlice own = ByteSlice.wrap(encoded.get(i).toByteArray());
+            distinct[i + 1] = ValueEncoding.decode(type, own);
+            size += OBJECT_BYTES + Math.max(2L * own.length(), ValueSize.estimate(distinct[i + 1]));
+        }
+        bytes = size;
+    }
 
-/// Null if too many of the encoded values differ.
-static @Nullable PackedDictionary of(SqlType type, @Nullable ByteSlice[] values) {
- int distinctMax = Math.min(DISTINCT_MAX, values.length / REPEATS_MIN);
- byte[] numbers = new byte[values.length]; Map<ByteSlice, Integer> known = new LinkedHashMap<>();
- for (int row = 0; row < values.length; row++) { ByteSlice value = values[row]; if (value != null) {
-  Integer number = known.putIfAbsent(value, known.size() + 1);
-  if (known.size() > distinctMax) { return null; }
-  numbers[row] = (byte) (number == null ? known.size() : number); } }
- return new PackedDictionary(type, List.copyOf(known.keySet()), numbers); }
+    /// Null if too many of the encoded values differ.
+    static @Nullable PackedDictionary of(SqlType type, @Nullable ByteSlice[] values) {
+        int distinctMax = Math.min(DISTINCT_MAX, values.length / REPEATS_MIN);
+        byte[] numbers = new byte[values.length];
+        Map<ByteSlice, Integer> known = new LinkedHashMap<>();
+        for (int row = 0; row < values.length; row++) {
+            ByteSlice value = values[row];
+            if (value != null) {
+                Integer number = known.putIfAbsent(value, known.size() + 1);
+                if (known.size() > distinctMax) {
+                    return null;
+                }
+                numbers[row] = (byte) (number == null ? known.size() : number);
+            }
+        }
+        return new PackedDictionary(type, List.copyOf(known.keySet()), numbers);
+    }
 
-@Override public long bytes() { return bytes; }
+    @Override
+    public long bytes() {
+        return bytes;
+    }
 
-@Override public void unpack(int from, int count, Column into, int at) { for (int row = 0; row < count; row++) { into.set(at + row, distinct[numbers[from + row] & 0xff]); } }
+    @Override
+    public void unpack(int from, int count, Column into, int at) {
+        for (int row = 0; row < count; row++) {
+            into.set(at + row, distinct[numbers[from + row] & 0xff]);
+        }
+    }
 }

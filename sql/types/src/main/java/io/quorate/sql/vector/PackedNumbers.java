@@ -77,8 +77,6 @@ final class PackedNumbers implements PackedColumn {
                 + (nulls == null ? 0 : nulls.length);
     }
 
-    
-
     @Override
     public void unpack(int from, int rows, Column into, int at) {
         long[] numbers = into.numbers();

@@ -10,7 +10,6 @@ import io.quorate.sql.exec.runtime.JoinKeys;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.scan.Gathering;
 import io.quorate.sql.exec.scan.RuntimeFilters;
-import io.quorate.sql.exec.scan.TableScanOperator;
 import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.function.PortableAccumulator;
 import io.quorate.sql.plan.Fragment;
@@ -106,7 +105,9 @@ public final class FinalAggregateOperator implements Operator {
         if (!frame.admits(part.scan().guard(), Evaluator.NO_ROW)) {
             return true;
         }
-        KeyRange range = Gathering.rangeOf(part.scan(), frame); try (Gathering gathering = range == null ? null : Gathering.start(part, range, keyFilters(part), frame)) {
+        KeyRange range = Gathering.rangeOf(part.scan(), frame);
+        try (Gathering gathering =
+                range == null ? null : Gathering.start(part, range, keyFilters(part), frame)) {
             if (gathering == null) {
                 return false;
             }

@@ -31,9 +31,12 @@ final class CountingRun implements Run {
     }
 
     @Override
-    public Recall recall(Memo memo) { return recall(memo, 0, ((CachedColumns) memo).rows()); }
+    public Recall recall(Memo memo) {
+        return recall(memo, 0, ((CachedColumns) memo).rows());
+    }
 
-@Override public Recall recall(Memo memo, int from, int to) {
+    @Override
+    public Recall recall(Memo memo, int from, int to) {
         Recall recall = run.recall(memo, from, to);
         keys += recall == Recall.UNABLE ? 0 : to - from;
         return recall;
@@ -49,11 +52,17 @@ final class CountingRun implements Run {
         return run.memo(earlier);
     }
 
-    @Override public @Nullable Memo memoReplacing(Memo outdated) { return run.memoReplacing(outdated); }
+    @Override
+    public @Nullable Memo memoReplacing(Memo outdated) {
+        return run.memoReplacing(outdated);
+    }
 
-@Override public boolean flush() { return run.flush(); }
+    @Override
+    public boolean flush() {
+        return run.flush();
+    }
 
-@Override
+    @Override
     public ByteSlice result() {
         ByteWriter out = new ByteWriter();
         out.putByte(MARKER);

@@ -68,10 +68,22 @@ public final class FragmentResult {
         return out.toSlice();
     }
 
-    static ByteWriter begin(long rowsRead, Column[] columns, int count) { ByteWriter out = header(rowsRead, count, 256); for (Column column : columns) { ColumnCodec.write(column, count, out); } return out; }
+    static ByteWriter begin(long rowsRead, Column[] columns, int count) {
+        ByteWriter out = header(rowsRead, count, 256);
+        for (Column column : columns) {
+            ColumnCodec.write(column, count, out);
+        }
+        return out;
+    }
 
-/// What precedes the columns.
-static ByteWriter header(long rowsRead, int count, int capacityBytes) { ByteWriter out = new ByteWriter(capacityBytes); out.putByte(MADE); out.putVarLong(rowsRead); out.putVarInt(count); return out; }
+    /// What precedes the columns.
+    static ByteWriter header(long rowsRead, int count, int capacityBytes) {
+        ByteWriter out = new ByteWriter(capacityBytes);
+        out.putByte(MADE);
+        out.putVarLong(rowsRead);
+        out.putVarInt(count);
+        return out;
+    }
 
     /// How many rows passed the filter.
     public long rowsRead() {

@@ -1,7 +1,5 @@
 package io.quorate.sql.exec.coprocessor;
 
-import io.quorate.sql.vector.PackedColumn;
-import io.quorate.sql.type.SqlType;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
@@ -15,8 +13,10 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.row.RowColumns;
+import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.vector.Column;
+import io.quorate.sql.vector.PackedColumn;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +26,14 @@ final class FragmentRun implements RowPrograms.Run {
     private static final int BATCH_ROWS = 1_024;
 
     /// A batch ends with about as many bytes of stored rows, and a page with as many bytes of result rows.
-static final long BYTES_MAX = 1L << 20;
+    static final long BYTES_MAX = 1L << 20;
 
-/// Wider rows are not cached by a scan that returns them all: sending them costs more than reading them.
-private static final int EXPORTED_ROW_BYTES_MAX = 256;
+    /// Wider rows are not cached by a scan that returns them all: sending them costs more than reading them.
+    private static final int EXPORTED_ROW_BYTES_MAX = 256;
 
-private final List<SqlType> keyTypes;
-private final List<ColumnSource> sources;
-private final RowColumns columns;
+    private final List<SqlType> keyTypes;
+    private final List<ColumnSource> sources;
+    private final RowColumns columns;
     private final List<Kernel> filter;
     private final List<RuntimeFilterKernel> sieves;
     private final Sink sink;
@@ -42,21 +42,21 @@ private final RowColumns columns;
 
     private final boolean returnsAllRows;
 
-/// The rows of the batch as they are stored, while a memo may be made of them.
-private final ByteSlice[] storedKeys;
+    /// The rows of the batch as they are stored, while a memo may be made of them.
+    private final ByteSlice[] storedKeys;
 
-private final ByteSlice[] storedValues;
+    private final ByteSlice[] storedValues;
 
-/// The memo that was recalled last, and its column for each source.
-private @Nullable Memo recalled;
+    /// The memo that was recalled last, and its column for each source.
+    private @Nullable Memo recalled;
 
-private PackedColumn @Nullable [] recalledColumns;
+    private PackedColumn @Nullable [] recalledColumns;
 
     private int batchRows;
     private long batchBytes;
 
     private long computedBytes;
-private boolean wantsMore = true;
+    private boolean wantsMore = true;
     private long rowsRead;
     private boolean hasGivenUp;
 
@@ -71,7 +71,7 @@ private boolean wantsMore = true;
         ByteSlice result(long rowsRead);
 
         /// Whether the result is short enough for another batch.
-boolean hasRoom();
+        boolean hasRoom();
     }
 
     FragmentRun(
@@ -81,7 +81,9 @@ boolean hasRoom();
         selected = new int[capacity];
         sources = fragment.columns();
 
-        keyTypes = fragment.keyTypes(); storedKeys = new ByteSlice[capacity]; storedValues = new ByteSlice[capacity];
+        keyTypes = fragment.keyTypes();
+        storedKeys = new ByteSlice[capacity];
+        storedValues = new ByteSlice[capacity];
         columns = new RowColumns(fragment.keyTypes(), fragment.columns(), capacity);
         Column[] read = columns.columns();
         Kernels kernels = new Kernels(read, capacity, rowFunctions);
@@ -118,17 +120,34 @@ boolean hasRoom();
 
     @Override
     public Recall recall(Memo memo, int from, int to) {
-if (memo != recalled) { recalled = memo; recalledColumns = ((CachedColumns) memo).select(sources); }
-PackedColumn[] packed = recalledColumns;
-if (packed == null) { return Recall.UNABLE; }
-memoRows = -1;
-for (int next = from; next < to && wantsMore; ) { int count = Math.min(selected.length - batchRows, to - next);
- for (int i = 0; i < packed.length; i++) { packed[i].unpack(next, count, columns.columns()[i], batchRows); }
- next += count; batchRows += count;
- if (batchRows == selected.length) { finishRows(); } }
-return goesOn() ? Recall.MORE : Recall.ENOUGH; }
+        if (memo != recalled) {
+            recalled = memo;
+            recalledColumns = ((CachedColumns) memo).select(sources);
+        }
+        PackedColumn[] packed = recalledColumns;
+        if (packed == null) {
+            return Recall.UNABLE;
+        }
+        memoRows = -1;
+        for (int next = from; next < to && wantsMore; ) {
+            int count = Math.min(selected.length - batchRows, to - next);
+            for (int i = 0; i < packed.length; i++) {
+                packed[i].unpack(next, count, columns.columns()[i], batchRows);
+            }
+            next += count;
+            batchRows += count;
+            if (batchRows == selected.length) {
+                finishRows();
+            }
+        }
+        return goesOn() ? Recall.MORE : Recall.ENOUGH;
+    }
 
-@Override public boolean flush() { finishRows(); return goesOn(); }
+    @Override
+    public boolean flush() {
+        finishRows();
+        return goesOn();
+    }
 
     @Override
     public void beginMemo() {
@@ -138,31 +157,47 @@ return goesOn() ? Recall.MORE : Recall.ENOUGH; }
 
     @Override
     public @Nullable Memo memo(@Nullable Memo earlier) {
-        if (memoRows < 0 || hasGivenUp || returnsAllRows && isWide()) { return null; }
-CachedColumns own = CachedColumns.of(keyTypes, sources, columns.columns(), memoRows);
-return earlier == null ? own : own.withColumnsOf((CachedColumns) earlier, storedKeys, storedValues); }
+        if (memoRows < 0 || hasGivenUp || returnsAllRows && isWide()) {
+            return null;
+        }
+        CachedColumns own = CachedColumns.of(keyTypes, sources, columns.columns(), memoRows);
+        return earlier == null
+                ? own
+                : own.withColumnsOf((CachedColumns) earlier, storedKeys, storedValues);
+    }
 
-private boolean isWide() { long bytes = 0;
- for (Column column : columns.columns()) { for (int row = 0; row < memoRows; row++) { bytes += column.encodedBytes(row); } }
- return bytes > (long) EXPORTED_ROW_BYTES_MAX * memoRows; }
+    private boolean isWide() {
+        long bytes = 0;
+        for (Column column : columns.columns()) {
+            for (int row = 0; row < memoRows; row++) {
+                bytes += column.encodedBytes(row);
+            }
+        }
+        return bytes > (long) EXPORTED_ROW_BYTES_MAX * memoRows;
+    }
 
     @Override
     public boolean take(ByteSlice key, ByteSlice value) {
         if (memoRows >= 0) {
-            memoRows = memoRows == 0 || batchRows > 0 ? memoRows + 1 : -1; storedKeys[batchRows] = key; storedValues[batchRows] = value;
+            memoRows = memoRows == 0 || batchRows > 0 ? memoRows + 1 : -1;
+            storedKeys[batchRows] = key;
+            storedValues[batchRows] = value;
         }
         long bytes = columns.bytesOf(key, value);
         batchBytes += bytes;
-        
+
         if (bytes >= BYTES_MAX) {
             // Decoded, a document can take thirty times as much.
-            memoRows = -1; counted(() -> { columns.set(batchRows++, key, value);
+            memoRows = -1;
+            counted(() -> {
+                columns.set(batchRows++, key, value);
                 for (Column column : columns.columns()) {
                     StatementMemory.pin(ValueSize.estimate(column.get(batchRows - 1)));
                 }
 
                 return computeBatch();
-            }); return goesOn();
+            });
+            return goesOn();
         }
         columns.set(batchRows++, key, value);
         if (batchRows < selected.length && batchBytes < BYTES_MAX) {
@@ -171,18 +206,27 @@ private boolean isWide() { long bytes = 0;
         return flush();
     }
 
-    private boolean goesOn() { return wantsMore && computedBytes < BYTES_MAX && sink.hasRoom(); }
+    private boolean goesOn() {
+        return wantsMore && computedBytes < BYTES_MAX && sink.hasRoom();
+    }
 
     /// Rows that were taken and wait for a full batch.
     private void finishRows() {
         if (batchRows > 0) {
-            counted(this::computeBatch); } }
+            counted(this::computeBatch);
+        }
+    }
 
     /// Large computed values end the page early, since groups may keep them.
     private void counted(BooleanSupplier batch) {
         try (MemoryAccount account = new MemoryAccount(memory)) {
             StatementMemory values = new StatementMemory(account);
-            wantsMore &= values.call(() -> { boolean isOpen = batch.getAsBoolean(); computedBytes += values.peakBytes(); return isOpen; });
+            wantsMore &=
+                    values.call(() -> {
+                        boolean isOpen = batch.getAsBoolean();
+                        computedBytes += values.peakBytes();
+                        return isOpen;
+                    });
         }
     }
 

@@ -21,9 +21,9 @@ final class GroupSink implements FragmentRun.Sink {
     private static final @Nullable Object[] NO_ARGUMENTS = new Object[0];
 
     /// A page ends once its groups hold this much.
-private static final long KEPT_BYTES_MAX = 4L << 20;
+    private static final long KEPT_BYTES_MAX = 4L << 20;
 
-private final List<Kernel> keys;
+    private final List<Kernel> keys;
     private final GroupKeys groups;
     private final List<Aggregation> aggregations = new ArrayList<>();
     private int[] groupOf = new int[0];
@@ -49,17 +49,23 @@ private final List<Kernel> keys;
     }
 
     @Override
-    public boolean hasRoom() { return groups.valueBytes() + stateBytes < KEPT_BYTES_MAX; }
+    public boolean hasRoom() {
+        return groups.valueBytes() + stateBytes < KEPT_BYTES_MAX;
+    }
 
     private void findGroups(int[] rows, int count) {
         Column[] values = new Column[keys.size()];
         for (int i = 0; i < values.length; i++) {
             values[i] = keys.get(i).compute(rows, count);
         }
-        if (groupOf.length < rows.length) { groupOf = new int[rows.length]; }
-// Without keys, every row stays in group 0.
-int looked = values.length == 0 ? Math.min(count, 1) : count;
-for (int i = 0; i < looked; i++) { groupOf[rows[i]] = groups.of(values, rows[i]); }
+        if (groupOf.length < rows.length) {
+            groupOf = new int[rows.length];
+        }
+        // Without keys, every row stays in group 0.
+        int looked = values.length == 0 ? Math.min(count, 1) : count;
+        for (int i = 0; i < looked; i++) {
+            groupOf[rows[i]] = groups.of(values, rows[i]);
+        }
     }
 
     /// One aggregate over all groups.

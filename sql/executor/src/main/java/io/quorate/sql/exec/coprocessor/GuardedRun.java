@@ -39,9 +39,12 @@ final class GuardedRun implements Run {
     }
 
     @Override
-    public Recall recall(Memo memo) { return recall(memo, 0, ((CachedColumns) memo).rows()); }
+    public Recall recall(Memo memo) {
+        return recall(memo, 0, ((CachedColumns) memo).rows());
+    }
 
-@Override public Recall recall(Memo memo, int from, int to) {
+    @Override
+    public Recall recall(Memo memo, int from, int to) {
         try {
             return run == null ? Recall.ENOUGH : run.recall(memo, from, to);
         } catch (RuntimeException | Error failure) {
@@ -72,11 +75,22 @@ final class GuardedRun implements Run {
     }
 
     /// A fragment takes only the choice of columns from an earlier memo.
-@Override public @Nullable Memo memoReplacing(Memo outdated) { return memo(outdated); }
+    @Override
+    public @Nullable Memo memoReplacing(Memo outdated) {
+        return memo(outdated);
+    }
 
-@Override public boolean flush() { try { return run != null && run.flush(); } catch (RuntimeException | Error failure) { fail(failure); return false; } }
+    @Override
+    public boolean flush() {
+        try {
+            return run != null && run.flush();
+        } catch (RuntimeException | Error failure) {
+            fail(failure);
+            return false;
+        }
+    }
 
-@Override
+    @Override
     public ByteSlice result() {
         try {
             return run == null ? failedResult : run.result();

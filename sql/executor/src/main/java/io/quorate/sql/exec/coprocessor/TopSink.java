@@ -1,9 +1,9 @@
 package io.quorate.sql.exec.coprocessor;
 
-import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.sql.vector.Column;
 import java.util.ArrayList;
@@ -22,7 +22,8 @@ final class TopSink implements FragmentRun.Sink {
     /// The last row of the order in front.
     private final PriorityQueue<Kept> kept;
 
-    private long taken; private long keptBytes;
+    private long taken;
+    private long keptBytes;
 
     /// @param keys the values it is ordered by
     /// @param number of its arrival
@@ -61,24 +62,44 @@ final class TopSink implements FragmentRun.Sink {
 
     @Override
     public boolean take(int[] rows, int count) {
-if (count == 0 || limit == 0) { return true; }
-// Starts at the better end: with "newest first", each row would displace the one before.
-boolean backwards = compare(rows[count - 1], values(keyColumns, rows[0])) < 0;
-for (int step = 0; step < count; step++) { int i = backwards ? count - 1 - step : step; offer(rows[i], taken + i); }
-taken += count; return true; }
+        if (count == 0 || limit == 0) {
+            return true;
+        }
+        // Starts at the better end: with "newest first", each row would displace the one before.
+        boolean backwards = compare(rows[count - 1], values(keyColumns, rows[0])) < 0;
+        for (int step = 0; step < count; step++) {
+            int i = backwards ? count - 1 - step : step;
+            offer(rows[i], taken + i);
+        }
+        taken += count;
+        return true;
+    }
 
-private void offer(int row, long number) {
-if (kept.size() >= limit) { Kept last = kept.element(); int order = compare(row, last.keys());
- if (order > 0 || order == 0 && number > last.number()) { return; }
- keptBytes -= kept.remove().bytes(); }
-@Nullable Object[] values = values(from, row); long bytes = 0;
-for (int i = 0; i < values.length; i++) { bytes += Math.max(from[i].encodedBytes(row), ValueSize.estimate(values[i])); }
-kept.add(new Kept(values(keyColumns, row), values, number, bytes)); keptBytes += bytes; }
+    private void offer(int row, long number) {
+        if (kept.size() >= limit) {
+            Kept last = kept.element();
+            int order = compare(row, last.keys());
+            if (order > 0 || order == 0 && number > last.number()) {
+                return;
+            }
+            keptBytes -= kept.remove().bytes();
+        }
+        @Nullable Object[] values = values(from, row);
+        long bytes = 0;
+        for (int i = 0; i < values.length; i++) {
+            bytes += Math.max(from[i].encodedBytes(row), ValueSize.estimate(values[i]));
+        }
+        kept.add(new Kept(values(keyColumns, row), values, number, bytes));
+        keptBytes += bytes;
+    }
 
-@Override public boolean hasRoom() { return keptBytes < FragmentRun.BYTES_MAX; }
+    @Override
+    public boolean hasRoom() {
+        return keptBytes < FragmentRun.BYTES_MAX;
+    }
 
-/// Compares a row of the batch with the keys of another.
-private int compare(int row, @Nullable Object[] other) {
+    /// Compares a row of the batch with the keys of another.
+    private int compare(int row, @Nullable Object[] other) {
         for (int i = 0; i < keys.length; i++) {
             Column column = keyColumns[i];
             int order;
@@ -89,7 +110,10 @@ private int compare(int row, @Nullable Object[] other) {
                 order = compare(keys[i], column.get(row), other[i]);
             }
             if (order != 0) {
-                return order; } } return 0;
+                return order;
+            }
+        }
+        return 0;
     }
 
     private static @Nullable Object[] values(Column[] columns, int row) {

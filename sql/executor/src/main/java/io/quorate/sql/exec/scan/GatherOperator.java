@@ -86,8 +86,13 @@ public final class GatherOperator implements Operator {
             return;
         }
         KeyRange range = Gathering.rangeOf(node.scan(), frame);
-if (range == null) { isPushedDown = true; scan = frame.operator(node.scan()); scan.open(); }
-else if (node.scan() instanceof PlanNode.TableScan && expectedRows > 0 && expectedRows <= PROBE_ROWS_MAX) {
+        if (range == null) {
+            isPushedDown = true;
+            scan = frame.operator(node.scan());
+            scan.open();
+        } else if (node.scan() instanceof PlanNode.TableScan
+                && expectedRows > 0
+                && expectedRows <= PROBE_ROWS_MAX) {
             probeRowsLeft = expectedRows + (node.scan().filter() == null ? 0 : PROBE_SLACK_ROWS);
             probe = frame.context().transaction().scan(range, false, probeRowsLeft);
         } else {
@@ -107,9 +112,13 @@ else if (node.scan() instanceof PlanNode.TableScan && expectedRows > 0 && expect
     }
 
     /// Reads ranges of the primary index at the gateway.
-private PlanNode.TableScan localScan() { PlanNode.Scan whole = node.scan(); return new PlanNode.TableScan(whole.table(), whole.alias(), false, whole.filter(), null, whole.rows()); }
+    private PlanNode.TableScan localScan() {
+        PlanNode.Scan whole = node.scan();
+        return new PlanNode.TableScan(
+                whole.table(), whole.alias(), false, whole.filter(), null, whole.rows());
+    }
 
-/// Null once the probe is used up; the regions then take the rest of the table.
+    /// Null once the probe is used up; the regions then take the rest of the table.
     private @Nullable Object @Nullable [] nextProbed(RowCursor cursor) {
         while (probeRowsLeft > 0) {
             KeyValue found = cursor.next();

@@ -63,12 +63,23 @@ public final class Gathering implements AutoCloseable {
     }
 
     /// The keys that a scan reads; null unless they are one range.
-public static @Nullable KeyRange rangeOf(PlanNode.Scan scan, Frame frame) { return switch (scan) {
-case PlanNode.TableScan table -> TableScanOperator.rangeOf(table);
-case PlanNode.IndexScan index -> { List<KeyRange> ranges = KeyRanges.ranges(index.table(), index.access(), index.access().index(), frame, Evaluator.NO_ROW);
-yield ranges.size() == 1 ? ranges.getFirst() : null; } }; }
+    public static @Nullable KeyRange rangeOf(PlanNode.Scan scan, Frame frame) {
+        return switch (scan) {
+            case PlanNode.TableScan table -> TableScanOperator.rangeOf(table);
+            case PlanNode.IndexScan index -> {
+                List<KeyRange> ranges =
+                        KeyRanges.ranges(
+                                index.table(),
+                                index.access(),
+                                index.access().index(),
+                                frame,
+                                Evaluator.NO_ROW);
+                yield ranges.size() == 1 ? ranges.getFirst() : null;
+            }
+        };
+    }
 
-/// Null where it has to be done here: also because the transaction wrote to the table.
+    /// Null where it has to be done here: also because the transaction wrote to the table.
     public static @Nullable Gathering start(
             PlanNode.Gather node, KeyRange range, RuntimeFilters keyFilters, Frame frame) {
         Fragment fragment = fragment(node, frame);

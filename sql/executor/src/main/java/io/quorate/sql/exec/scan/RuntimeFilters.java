@@ -23,7 +23,12 @@ public final class RuntimeFilters {
 
     /// @param slot of the fragment's column
     public void add(int slot, JoinKeys keys) {
-        ByteSlice filter = node.scan().rows() < ROWS_MIN || node.scan() instanceof PlanNode.IndexScan index && index.isIndexOnly() ? null : keys.filter();
+        ByteSlice filter =
+                node.scan().rows() < ROWS_MIN
+                                || node.scan() instanceof PlanNode.IndexScan index
+                                        && index.isIndexOnly()
+                        ? null
+                        : keys.filter();
         if (filter != null) {
             filters.add(new RuntimeFilter(slot, filter));
         }

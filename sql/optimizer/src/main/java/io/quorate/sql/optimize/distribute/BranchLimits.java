@@ -18,7 +18,10 @@ public record BranchLimits(
     /// The input of a top-N.
     public PlanNode unordered(PlanNode input, List<SortKey> keys) {
         // The search has weighed the top-N of a single table.
-        return input instanceof PlanNode.Gather gather && gather.scan() instanceof PlanNode.TableScan ? input : top(input, keys);
+        return input instanceof PlanNode.Gather gather
+                        && gather.scan() instanceof PlanNode.TableScan
+                ? input
+                : top(input, keys);
     }
 
     /// The input of a limit, which has its order already.

@@ -91,7 +91,9 @@ public final class Distribution {
     private @Nullable PlanNode part(PlanNode node) {
         return switch (node) {
             case PlanNode.Staged staged -> staged.input();
-            case PlanNode.Gather gather when gather.scan() instanceof PlanNode.IndexScan -> isPortable(gather) ? part(gather.scan()) : null; case PlanNode.Gather gather -> isPortable(gather) ? gather : null;
+            case PlanNode.Gather gather when gather.scan() instanceof PlanNode.IndexScan ->
+                    isPortable(gather) ? part(gather.scan()) : null;
+            case PlanNode.Gather gather -> isPortable(gather) ? gather : null;
             case PlanNode.TableScan scan when scan.filter() == null -> wholeTable(scan);
             // The asked node reads it and gives the rows to the others.
             case PlanNode.IndexScan scan when !scan.withKey() && isPortable(scan.table()) -> scan;
@@ -164,9 +166,12 @@ public final class Distribution {
     /// A table whose groups are joined: its regions give rows, and the stages group them.
     private @Nullable PlanNode groupedTable(PlanNode.FinalAggregate grouped) {
         PlanNode.Aggregate aggregate = grouped.aggregate();
-        if (!(grouped.parts().getFirst().scan() instanceof PlanNode.TableScan scan)) { return part(aggregate); }
+        if (!(grouped.parts().getFirst().scan() instanceof PlanNode.TableScan scan)) {
+            return part(aggregate);
+        }
         Scalar filter = scan.filter();
-        BitSet read = RegionPushdown.columnsOf(aggregate); PlanNode rows =
+        BitSet read = RegionPushdown.columnsOf(aggregate);
+        PlanNode rows =
                 pushdown.scan(
                         scan, filter == null ? List.of() : Exprs.conjuncts(filter.expr()), read);
         return part(

@@ -1,13 +1,5 @@
 package io.quorate.sql.optimize.distribute;
 
-import java.util.function.IntFunction;
-import io.quorate.sql.type.encoding.KeyEncoding;
-import io.quorate.sql.catalog.part.ColumnOrder;
-import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.plan.IndexAccess;
-import java.util.Arrays;
-import io.quorate.sql.optimize.option.PlannerRule;
-import java.util.Set;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -15,13 +7,17 @@ import io.quorate.sql.algebra.GuardedConditions;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.ColumnOrder;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.function.PortableAccumulator;
+import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.statistics.GroupCount;
 import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.Fragment.Output;
+import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Pushdown;
 import io.quorate.sql.plan.Scalar;
@@ -29,9 +25,13 @@ import io.quorate.sql.plan.ScalarCompiler;
 import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.KeyEncoding;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +43,14 @@ public final class RegionPushdown {
     public static final double CORRELATED_ROWS_MIN = 4_096;
 
     /// The gateway reads a shorter index range itself: a fragment takes longer to set up than it would save.
-private static final double RANGE_ROWS_MIN = 1_024;
+    private static final double RANGE_ROWS_MIN = 1_024;
 
-private final ScalarCompiler compiler;
-    private final Statistics statistics; private final boolean pushesRanges;
+    private final ScalarCompiler compiler;
+    private final Statistics statistics;
+    private final boolean pushesRanges;
 
-    public RegionPushdown(ScalarCompiler compiler, Statistics statistics, Set<PlannerRule> rules) { this.pushesRanges = rules.contains(PlannerRule.REGION_WORK);
+    public RegionPushdown(ScalarCompiler compiler, Statistics statistics, Set<PlannerRule> rules) {
+        this.pushesRanges = rules.contains(PlannerRule.REGION_WORK);
         this.compiler = compiler;
         this.statistics = statistics;
     }
@@ -143,49 +145,117 @@ private final ScalarCompiler compiler;
         if (scan.withKey() || !canDecode(table, read)) {
             return scan;
         }
-        return gather(scan, conditions, wanted, keyTypes(table, read), table::sourceOf); }
+        return gather(scan, conditions, wanted, keyTypes(table, read), table::sourceOf);
+    }
 
-/// A scan of the primary index whose regions filter and project a long range.
-///
-/// @param rowsRead how many rows of the range are expected to be read
-public PlanNode range(PlanNode.IndexScan scan, BitSet wanted, double rowsRead) {
-if (rowsRead < RANGE_ROWS_MIN || !scan.access().index().primary() || !isPortable(scan)) { return scan; }
-TableRows table = scan.table(); BitSet read = Slots.union(wanted, Slots.of(conditionsOf(scan)));
-return canDecode(table, read) ? gather(scan, conditionsOf(scan), wanted, keyTypes(table, read), table::sourceOf) : scan; }
+    /// A scan of the primary index whose regions filter and project a long range.
+    ///
+    /// @param rowsRead how many rows of the range are expected to be read
+    public PlanNode range(PlanNode.IndexScan scan, BitSet wanted, double rowsRead) {
+        if (rowsRead < RANGE_ROWS_MIN || !scan.access().index().primary() || !isPortable(scan)) {
+            return scan;
+        }
+        TableRows table = scan.table();
+        BitSet read = Slots.union(wanted, Slots.of(conditionsOf(scan)));
+        return canDecode(table, read)
+                ? gather(scan, conditionsOf(scan), wanted, keyTypes(table, read), table::sourceOf)
+                : scan;
+    }
 
-/// An aggregate that the regions compute, if its input is a long range of the primary index, or of an index whose keys
-/// have its columns.
-public PlanNode aggregateOfRange(PlanNode.Aggregate aggregate) { return switch (aggregate.input()) {
-case PlanNode.Gather gather when gather.scan() instanceof PlanNode.IndexScan -> aggregate(aggregate);
-case PlanNode.IndexScan scan when scan.rows() >= RANGE_ROWS_MIN && scan.isIndexOnly() && isPortable(scan) -> aggregate(aggregate, entries(scan, columnsOf(aggregate)));
-default -> aggregate; }; }
+    /// An aggregate that the regions compute, if its input is a long range of the primary index, or of an index whose keys
+    /// have its columns.
+    public PlanNode aggregateOfRange(PlanNode.Aggregate aggregate) {
+        return switch (aggregate.input()) {
+            case PlanNode.Gather gather when gather.scan() instanceof PlanNode.IndexScan ->
+                    aggregate(aggregate);
+            case PlanNode.IndexScan scan
+                    when scan.rows() >= RANGE_ROWS_MIN && scan.isIndexOnly() && isPortable(scan) ->
+                    aggregate(aggregate, entries(scan, columnsOf(aggregate)));
+            default -> aggregate;
+        };
+    }
 
-/// Reads columns from the keys of a secondary index, as far as those are encoded like a primary key.
-private PlanNode entries(PlanNode.IndexScan scan, BitSet wanted) {
-TableDescriptor table = scan.table().table(); IndexDescriptor index = scan.access().index();
-List<Integer> parts = new ArrayList<>(); Arrays.stream(table.positionsOf(index)).forEach(parts::add);
-if (!index.unique()) { Arrays.stream(table.positionsOf(table.primary())).forEach(parts::add); }
-BitSet unread = Slots.union(wanted, Slots.of(conditionsOf(scan))); List<SqlType> types = new ArrayList<>();
-for (int i = 0; i < parts.size() && !unread.isEmpty(); i++) { SqlType type = table.columns().get(parts.get(i)).type();
- if (!Pushdown.isPortable(type) || i < index.orders().size() && !index.orders().get(i).equals(ColumnOrder.ASCENDING)) { break; }
- types.add(type); if (KeyEncoding.isExact(type)) { unread.clear(parts.get(i)); } }
-return unread.isEmpty() ? gather(scan, conditionsOf(scan), wanted, types, position -> new ColumnSource.Key(parts.indexOf(position), table.columns().get(position).type())) : scan; }
+    /// Reads columns from the keys of a secondary index, as far as those are encoded like a primary key.
+    private PlanNode entries(PlanNode.IndexScan scan, BitSet wanted) {
+        TableDescriptor table = scan.table().table();
+        IndexDescriptor index = scan.access().index();
+        List<Integer> parts = new ArrayList<>();
+        Arrays.stream(table.positionsOf(index)).forEach(parts::add);
+        if (!index.unique()) {
+            Arrays.stream(table.positionsOf(table.primary())).forEach(parts::add);
+        }
+        BitSet unread = Slots.union(wanted, Slots.of(conditionsOf(scan)));
+        List<SqlType> types = new ArrayList<>();
+        for (int i = 0; i < parts.size() && !unread.isEmpty(); i++) {
+            SqlType type = table.columns().get(parts.get(i)).type();
+            if (!Pushdown.isPortable(type)
+                    || i < index.orders().size()
+                            && !index.orders().get(i).equals(ColumnOrder.ASCENDING)) {
+                break;
+            }
+            types.add(type);
+            if (KeyEncoding.isExact(type)) {
+                unread.clear(parts.get(i));
+            }
+        }
+        return unread.isEmpty()
+                ? gather(
+                        scan,
+                        conditionsOf(scan),
+                        wanted,
+                        types,
+                        position ->
+                                new ColumnSource.Key(
+                                        parts.indexOf(position),
+                                        table.columns().get(position).type()))
+                : scan;
+    }
 
-/// Whether regions can do the whole scan. A correlated one stays at the gateway, which batches its runs.
-private boolean isPortable(PlanNode.IndexScan scan) { IndexAccess access = scan.access();
-return pushesRanges && !scan.withKey() && access.kind() == IndexAccess.Kind.RANGES && !access.reverse() && access.spans().size() == 1
-&& access.operands().noneMatch(each -> mayBeCorrelated(each.expr()))
-&& conditionsOf(scan).stream().allMatch(each -> !mayBeCorrelated(each) && !Exprs.callsRoutine(each) && Pushdown.isPortable(inPlace(each, scan.table().table()))); }
+    /// Whether regions can do the whole scan. A correlated one stays at the gateway, which batches its runs.
+    private boolean isPortable(PlanNode.IndexScan scan) {
+        IndexAccess access = scan.access();
+        return pushesRanges
+                && !scan.withKey()
+                && access.kind() == IndexAccess.Kind.RANGES
+                && !access.reverse()
+                && access.spans().size() == 1
+                && access.operands().noneMatch(each -> mayBeCorrelated(each.expr()))
+                && conditionsOf(scan).stream()
+                        .allMatch(each ->
+                                !mayBeCorrelated(each)
+                                        && !Exprs.callsRoutine(each)
+                                        && Pushdown.isPortable(
+                                                inPlace(each, scan.table().table())));
+    }
 
-private static boolean mayBeCorrelated(Expr expr) { return Exprs.containsSubquery(expr) || Exprs.any(expr, Expr.Correlated.class::isInstance); }
+    private static boolean mayBeCorrelated(Expr expr) {
+        return Exprs.containsSubquery(expr) || Exprs.any(expr, Expr.Correlated.class::isInstance);
+    }
 
-private static List<Expr> conditionsOf(PlanNode.Scan scan) { Scalar filter = scan.filter(); return filter == null ? List.of() : Exprs.conjuncts(filter.expr()); }
+    private static List<Expr> conditionsOf(PlanNode.Scan scan) {
+        Scalar filter = scan.filter();
+        return filter == null ? List.of() : Exprs.conjuncts(filter.expr());
+    }
 
-/// The columns of its input that an aggregate reads.
-static BitSet columnsOf(PlanNode.Aggregate aggregate) { BitSet read = new BitSet(); aggregate.groups().forEach(group -> read.or(Exprs.slots(group.expr()))); for (PlanNode.GroupedCall call : aggregate.calls()) { call.call().children().forEach(child -> read.or(Exprs.slots(child))); } return read; }
+    /// The columns of its input that an aggregate reads.
+    static BitSet columnsOf(PlanNode.Aggregate aggregate) {
+        BitSet read = new BitSet();
+        aggregate.groups().forEach(group -> read.or(Exprs.slots(group.expr())));
+        for (PlanNode.GroupedCall call : aggregate.calls()) {
+            call.call().children().forEach(child -> read.or(Exprs.slots(child)));
+        }
+        return read;
+    }
 
-private PlanNode.Gather gather(PlanNode.Scan scan, List<Expr> conditions, BitSet wanted, List<SqlType> keyTypes, IntFunction<ColumnSource> sourceOf) {
-TableRows table = scan.table(); BitSet read = Slots.union(wanted, Slots.of(conditions)); int[] slotOf = new int[table.table().columns().size()];
+    private PlanNode.Gather gather(
+            PlanNode.Scan scan,
+            List<Expr> conditions,
+            BitSet wanted,
+            List<SqlType> keyTypes,
+            IntFunction<ColumnSource> sourceOf) {
+        TableRows table = scan.table();
+        BitSet read = Slots.union(wanted, Slots.of(conditions));
+        int[] slotOf = new int[table.table().columns().size()];
         List<ColumnSource> sources = new ArrayList<>();
         for (int position : read.stream().toArray()) {
             slotOf[position] = sources.size();
@@ -201,7 +271,8 @@ TableRows table = scan.table(); BitSet read = Slots.union(wanted, Slots.of(condi
         return new PlanNode.Gather(
                 scan,
                 scan,
-                new Fragment(keyTypes,
+                new Fragment(
+                        keyTypes,
                         sources,
                         filter,
                         new Output.Rows(slots, List.of(), Long.MAX_VALUE)),
@@ -213,10 +284,12 @@ TableRows table = scan.table(); BitSet read = Slots.union(wanted, Slots.of(condi
     }
 
     public PlanNode aggregate(PlanNode.Aggregate aggregate) {
-        return aggregate(aggregate, aggregate.input()); }
+        return aggregate(aggregate, aggregate.input());
+    }
 
-/// @param input gives the same rows as the aggregate's own
-private PlanNode aggregate(PlanNode.Aggregate aggregate, PlanNode input) { if (!(input instanceof PlanNode.Gather gather)
+    /// @param input gives the same rows as the aggregate's own
+    private PlanNode aggregate(PlanNode.Aggregate aggregate, PlanNode input) {
+        if (!(input instanceof PlanNode.Gather gather)
                 || !isPlain(gather)
                 || !(gather.fragment().output() instanceof Output.Rows rows)
                 || !aggregate.sets().isPlain()) {

@@ -70,6 +70,9 @@ public record HashAggregate(RelNode node, Rel.Aggregate aggregate) implements Ph
     public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
         PlanOutput input = inputs.getFirst();
         Rel.Aggregate mapped = (Rel.Aggregate) aggregate.mapExpressions(input::map);
-        return PlanOutput.of(builder.pushdown().aggregateOfRange(over(builder.asIs(input), mapped, Metadata.rows(node), builder)));
+        return PlanOutput.of(
+                builder.pushdown()
+                        .aggregateOfRange(
+                                over(builder.asIs(input), mapped, Metadata.rows(node), builder)));
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.sql.optimize.physical.scan;
 
-import io.quorate.sql.plan.PlanNode;
 import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -20,6 +19,7 @@ import io.quorate.sql.optimize.range.TableRead;
 import io.quorate.sql.optimize.range.TermEstimate;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
@@ -30,6 +30,9 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
     /// The fraction of an ordered scan that its filter is assumed to reject before any row passes. Filters often correlate
     /// with the order, as finished jobs do with their ids, and statistics do not show that.
     private static final double REJECTED_FIRST = 0.01;
+
+    /// Regions reject this many cached rows while the gateway rejects one, so they may read that far beyond a LIMIT.
+    private static final double PUSHED_FILTER_GAIN = 8;
 
     /// What a path costs for one set of operands.
     ///
@@ -103,10 +106,27 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
 
     @Override
     public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
-        PlanNode node = scan.read().indexScan(Check.present(directed(required), "the path has the order"), builder.compiler(), Metadata.rows(scan));
-// Regions gain nothing on rows that are all returned, in their order.
-boolean isPushed = path.isClustered() && path.seeks() == 1 && !(required.isOrdered() && path.rest().isEmpty());
-return PlanOutput.of(isPushed && node instanceof PlanNode.IndexScan range ? builder.pushdown().range(range, scan.read().columns(), entries(scan, path, 0) * required.fraction()) : node);
+        PlanNode node =
+                scan.read()
+                        .indexScan(
+                                Check.present(directed(required), "the path has the order"),
+                                builder.compiler(),
+                                Metadata.rows(scan));
+        double fraction =
+                Math.min(1, required.fraction() * (path.rest().isEmpty() ? 1 : PUSHED_FILTER_GAIN));
+        // Regions gain nothing on rows that are all returned, in their order.
+        boolean isPushed =
+                path.isClustered()
+                        && path.seeks() == 1
+                        && !(required.isOrdered() && path.rest().isEmpty());
+        return PlanOutput.of(
+                isPushed && node instanceof PlanNode.IndexScan range
+                        ? builder.pushdown()
+                                .range(
+                                        range,
+                                        scan.read().columns(),
+                                        entries(scan, path, 0) * fraction)
+                        : node);
     }
 
     private @Nullable AccessPath directed(Requirement required) {
