@@ -239,6 +239,10 @@ final class ReadPipeline {
         if (!isOnFollower && leadership.current() == null) {
             ahead.missed(request, view(request.read(), request.resolved(), request.committed()));
         }
+        return outwaitingCommits(() -> runProgramOnce(request, deadline), deadline);
+    }
+
+    private RegionReply runProgramOnce(RegionRequest.RunProgram request, Deadline deadline) {
         try (ReplicaCache.Fill fill = machine.cache().beginFill()) {
             return scanVersions(
                     request.header(),

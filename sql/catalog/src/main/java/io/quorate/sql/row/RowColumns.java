@@ -23,7 +23,7 @@ public final class RowColumns {
     /// By the column's id, as `ofKey`.
     private final int[] ofValue;
 
-    private final int storedCount;
+    private final int[] storedAt;
     private final ColumnSource.Stored[] missing;
     private final int[] missingAt;
     private final int defaultBytes;
@@ -46,7 +46,7 @@ public final class RowColumns {
         ofValue = new int[idMax + 1];
         Arrays.fill(ofValue, -1);
         columns = new Column[sources.size()];
-        int stored = 0;
+
         int[] withMissing = new int[columns.length];
         int missingCount = 0;
         for (int i = 0; i < columns.length; i++) {
@@ -55,14 +55,14 @@ public final class RowColumns {
                 case ColumnSource.Key key -> ofKey[key.position()] = i;
                 case ColumnSource.Stored value -> {
                     ofValue[value.columnId()] = i;
-                    stored++;
+
                     if (value.missing() != null) {
                         withMissing[missingCount++] = i;
                     }
                 }
             }
         }
-        storedCount = stored;
+        storedAt = Arrays.stream(ofValue).filter(target -> target >= 0).toArray();
         missingAt = Arrays.copyOf(withMissing, missingCount);
         missing =
                 Arrays.stream(missingAt)
@@ -96,7 +96,7 @@ public final class RowColumns {
         if (keyTypes.length > 0) {
             setFromKey(row, key);
         }
-        if (storedCount > 0) {
+        if (storedAt.length > 0) {
             setFromValue(row, value);
         }
     }
@@ -112,18 +112,16 @@ public final class RowColumns {
     }
 
     private void setFromValue(int row, ByteSlice value) {
-        for (int target : ofValue) {
-            if (target >= 0) {
-                columns[target].setNull(row);
-                seen[target] = false;
-            }
+        for (int target : storedAt) {
+            columns[target].setNull(row);
+            seen[target] = false;
         }
         ByteReader in = new ByteReader(value);
         int version = in.getByte();
         if (version != TableRows.ROW_VERSION) {
             throw new CorruptBytes("a row of version " + version);
         }
-        int left = storedCount;
+        int left = storedAt.length;
         while (left > 0 && in.remaining() > 0) {
             int tag = in.getVarInt();
             int columnId = tag >>> 1;
