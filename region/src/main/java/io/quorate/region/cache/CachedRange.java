@@ -134,6 +134,10 @@ public final class CachedRange {
         return growth;
     }
 
+    long filledBytes() {
+        return filledBytes;
+    }
+
     long usedNanos() {
         return usedNanos;
     }

@@ -48,15 +48,18 @@ public final class ColumnCache {
     }
 
     /// Whether a new range would be admitted. Evicts unused ranges to make room.
-    boolean hasRoom() {
-        if (bytes.get() < bytesMax) {
+    ///
+    /// @param pendingBytes of the ranges that the caller is about to add
+    boolean hasRoom(long pendingBytes) {
+        long limit = bytesMax - pendingBytes;
+        if (bytes.get() < limit) {
             return true;
         }
         List<CachedRange> victims = new ArrayList<>();
         long unused = nowNanos() - IN_USE_NANOS;
         lock.lock();
         try {
-            for (int i = 0; i < CANDIDATES && bytes.get() >= bytesMax && !ranges.isEmpty(); i++) {
+            for (int i = 0; i < CANDIDATES && bytes.get() >= limit && !ranges.isEmpty(); i++) {
                 CachedRange oldest = ranges.removeFirst();
                 if (oldest.usedNanos() - unused > 0) {
                     ranges.addLast(oldest);
@@ -69,7 +72,7 @@ public final class ColumnCache {
             lock.unlock();
         }
         victims.forEach(CachedRange::drop);
-        return bytes.get() < bytesMax;
+        return bytes.get() < limit;
     }
 
     void add(CachedRange cached) {

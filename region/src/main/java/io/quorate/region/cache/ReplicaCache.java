@@ -196,6 +196,9 @@ public final class ReplicaCache {
 
         private final CachedRows.Reader heads = rows.reader();
 
+        /// Of the ranges that are packed and not yet kept. For the reader's own thread.
+        private long pendingBytes;
+
         /// Keys with locks, or with records that the reader does not see. For the reader's own thread.
         private final TreeSet<ByteSlice> excluded = new TreeSet<>();
 
@@ -250,7 +253,7 @@ public final class ReplicaCache {
 
         /// Whether the cache would take another range.
         public boolean hasRoom() {
-            return columns.hasRoom();
+            return columns.hasRoom(pendingBytes);
         }
 
         /// Whether a range of so many keys is worth caching.
@@ -265,11 +268,14 @@ public final class ReplicaCache {
 
         /// Packs a range for [#keep].
         public CachedRange pack(Candidate candidate) {
-            return new CachedRange(ReplicaCache.this, candidate, columns.nowNanos());
+            CachedRange cached = new CachedRange(ReplicaCache.this, candidate, columns.nowNanos());
+            pendingBytes += cached.filledBytes();
+            return cached;
         }
 
         /// Caches a range, unless too many of its keys are excluded or were written since the fill began.
         public void keep(CachedRange cached) {
+            pendingBytes -= cached.filledBytes();
             KeyRange range = cached.range();
             ByteSlice end = range.end();
             List<ByteSlice> stale =

@@ -8,7 +8,6 @@ final class PackedNumbers implements PackedColumn {
     private static final long BYTE_MAX = 0xff;
     private static final long INT_MAX = 0xffff_ffffL;
 
-    private final int count;
     private final long smallest;
     private final byte @Nullable [] bytes;
     private final int @Nullable [] ints;
@@ -18,13 +17,12 @@ final class PackedNumbers implements PackedColumn {
     private final boolean @Nullable [] nulls;
 
     private PackedNumbers(
-            int count,
             long smallest,
             byte @Nullable [] bytes,
             int @Nullable [] ints,
             long @Nullable [] longs,
             boolean @Nullable [] nulls) {
-        this.count = count;
+
         this.smallest = smallest;
         this.bytes = bytes;
         this.ints = ints;
@@ -52,20 +50,20 @@ final class PackedNumbers implements PackedColumn {
             for (int row = 0; row < count; row++) {
                 bytes[row] = (byte) (column.number(row) - smallest);
             }
-            return new PackedNumbers(count, smallest, bytes, null, null, nulls);
+            return new PackedNumbers(smallest, bytes, null, null, nulls);
         }
         if (distance >= 0 && distance <= INT_MAX) {
             int[] ints = new int[count];
             for (int row = 0; row < count; row++) {
                 ints[row] = (int) (column.number(row) - smallest);
             }
-            return new PackedNumbers(count, smallest, null, ints, null, nulls);
+            return new PackedNumbers(smallest, null, ints, null, nulls);
         }
         long[] longs = new long[count];
         for (int row = 0; row < count; row++) {
             longs[row] = column.number(row) - smallest;
         }
-        return new PackedNumbers(count, smallest, null, null, longs, nulls);
+        return new PackedNumbers(smallest, null, null, longs, nulls);
     }
 
     @Override
