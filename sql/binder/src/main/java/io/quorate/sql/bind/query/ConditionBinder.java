@@ -170,12 +170,20 @@ final class ConditionBinder {
         int boundUses = between.symmetric() ? 2 : 1;
         Expr operand = repeated(between.operand(), 2 * boundUses);
         Expr low = repeated(between.low(), boundUses);
+        // The first comparison gives a parameter its type before the upper bound uses it.
+        Expr fromLow = lowerBound(operand, low, between.negated(), position);
         Expr high = repeated(between.high(), boundUses);
-        Expr inside = inside(operand, low, high, between.negated(), position);
+        Expr inside = inside(operand, fromLow, high, between.negated(), position);
         if (!between.symmetric()) {
             return inside;
         }
-        Expr reversed = inside(operand, high, low, between.negated(), position);
+        Expr reversed =
+                inside(
+                        operand,
+                        lowerBound(operand, high, between.negated(), position),
+                        low,
+                        between.negated(),
+                        position);
         return between.negated()
                 ? new Expr.And(List.of(inside, reversed))
                 : new Expr.Or(List.of(inside, reversed));
@@ -190,16 +198,14 @@ final class ConditionBinder {
         return bound;
     }
 
-    private Expr inside(Expr operand, Expr low, Expr high, boolean negated, int position) {
+    private Expr lowerBound(Expr operand, Expr low, boolean negated, int position) {
+        return operators.infix(negated ? "<" : ">=", operand, low, position);
+    }
+
+    private Expr inside(Expr operand, Expr fromLow, Expr high, boolean negated, int position) {
         return negated
-                ? new Expr.Or(
-                        List.of(
-                                operators.infix("<", operand, low, position),
-                                operators.infix(">", operand, high, position)))
-                : new Expr.And(
-                        List.of(
-                                operators.infix(">=", operand, low, position),
-                                operators.infix("<=", operand, high, position)));
+                ? new Expr.Or(List.of(fromLow, operators.infix(">", operand, high, position)))
+                : new Expr.And(List.of(fromLow, operators.infix("<=", operand, high, position)));
     }
 
     private Expr inList(Condition.InList list) {
