@@ -90,9 +90,7 @@ public final class MachineTasks implements Tasks {
             LockSupport.park();
         } else if (nanos > LongWaits.NEAR_NANOS && Thread.currentThread().isVirtual()) {
             longWaits.park(nanos);
-        } else if (scheduler == null
-                || !Thread.currentThread().isVirtual()
-                || !scheduler.parkBriefly(nanos)) {
+        } else {
             LockSupport.parkNanos(nanos);
         }
     }

@@ -101,12 +101,6 @@ public final class Scheduler {
         return watchdog.park(nanos);
     }
 
-    /// Parks a virtual thread for most of a short time limit without a timer of its own. The caller parks again for the
-    /// rest. False, at once, for a limit that the watchdog does not serve.
-    public boolean parkBriefly(long nanos) {
-        return watchdog.parkBriefly(nanos);
-    }
-
     /// Whether a thread waits for a carrier.
     public boolean hasReadyThreads() {
         return !urgent.isEmpty() || !ordinary.isEmpty();

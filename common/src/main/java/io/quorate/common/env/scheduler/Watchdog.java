@@ -16,9 +16,6 @@ final class Watchdog {
 
     private static final long IDLE_NANOS = 100_000_000;
 
-    /// The longest limit for [#parkBriefly]. Longer ones are mostly pauses that run to their end, and would wake twice.
-    private static final long BRIEF_NANOS = 20_000_000;
-
     private final Carriers carriers;
     private final Parallelism parallelism;
     private final Map<Thread, Alarm> alarms = new ConcurrentHashMap<>();
@@ -88,21 +85,6 @@ final class Watchdog {
         }
     }
 
-    /// For waits that usually end early, such as that for a row lock. The alarm rings a tick before the limit.
-    boolean parkBriefly(long nanos) {
-        if (nanos <= SATURATED_TICK_NANOS || nanos > BRIEF_NANOS) {
-            return false;
-        }
-        if (!park(nanos)) {
-            runWithAlarm(() -> park(nanos - tickNanos()));
-        }
-        return true;
-    }
-
-    private long tickNanos() {
-        return parallelism.width() > 1 ? TICK_NANOS : SATURATED_TICK_NANOS;
-    }
-
     /// Parks a thread that has an alarm; false for any other.
     boolean park(long nanos) {
         Alarm alarm = alarms.get(Thread.currentThread());
@@ -141,7 +123,7 @@ final class Watchdog {
         boolean wasBusy = sawWork;
         sawWork = false;
         long now = System.nanoTime();
-        long tickNanos = tickNanos();
+        long tickNanos = parallelism.width() > 1 ? TICK_NANOS : SATURATED_TICK_NANOS;
         long sleepNanos = ringAlarms(now);
         if (carriers.check(now, tickNanos) || wasBusy) {
             parallelism.adjust(now);

@@ -194,22 +194,6 @@ class SchedulerTest {
     }
 
     @Test
-    void theWatchdogEndsABriefParkOfAnOrdinaryThread() {
-        Scheduler scheduler = scheduler(1, 1);
-        CompletableFuture<List<Boolean>> served = new CompletableFuture<>();
-        scheduler.start(
-                "ordinary",
-                () ->
-                        served.complete(
-                                List.of(
-                                        scheduler.parkBriefly(1_000_000),
-                                        scheduler.parkBriefly(10_000_000),
-                                        scheduler.parkBriefly(100_000_000),
-                                        scheduler.parkIfUrgent(1))));
-        assertThat(served.join()).containsExactly(false, true, false, false);
-    }
-
-    @Test
     void theLastUserClosesThePollerAndTheNextGetsANewOne() {
         Scheduler scheduler = scheduler(1, 1);
         TaskPoller first = pollerOf(scheduler);
