@@ -37,7 +37,12 @@ public final class KeyRecords implements AutoCloseable {
         List<@Nullable ByteSlice> entries = new ArrayList<>(snapshot.sectionEntries(keys));
         for (int i = 0; i < keys.size(); i++) {
             if (!snapshot.isConverted(keys.get(i))) {
-                entries.set(i, newer(changeInHistory(keys.get(i), Timestamp.MAX), entries.get(i)));
+                entries.set(
+                        i,
+                        newer(
+                                keys.get(i),
+                                changeInHistory(keys.get(i), Timestamp.MAX),
+                                entries.get(i)));
             }
         }
         return entries;
@@ -49,7 +54,7 @@ public final class KeyRecords implements AutoCloseable {
         if (snapshot.isConverted(key) && (entry != null || lastEntry == null)) {
             return entry;
         }
-        return newer(changeInHistory(key, at), entry);
+        return newer(key, changeInHistory(key, at), entry);
     }
 
     /// As [#changeAt], for a key whose newest change in the snapshot is after the timestamp.
@@ -74,13 +79,16 @@ public final class KeyRecords implements AutoCloseable {
             if (at.isBefore(oldest)) {
                 break;
             }
+            Version version = new Version(at, WriteRecord.decode(cursor.value()));
             if (apart != null && !apart.at().isBefore(at)) {
                 if (apart.at().isAfter(at) && matches.test(apart)) {
                     return apart;
                 }
+                if (apart.at().equals(at) && !version.record().changesValue()) {
+                    version = apart;
+                }
                 apart = null;
             }
-            Version version = new Version(at, WriteRecord.decode(cursor.value()));
             if (matches.test(version)) {
                 return version;
             }
@@ -134,14 +142,23 @@ public final class KeyRecords implements AutoCloseable {
                 : lastEntry;
     }
 
-    private static @Nullable ByteSlice newer(
-            @Nullable ByteSlice ofHistory, @Nullable ByteSlice ofSection) {
-        return ofHistory == null
-                        || (ofSection != null
-                                && NewestSection.commit(ofSection)
-                                        .isAfter(NewestSection.commit(ofHistory)))
-                ? ofSection
-                : ofHistory;
+    private @Nullable ByteSlice newer(
+            ByteSlice key, @Nullable ByteSlice ofHistory, @Nullable ByteSlice ofSection) {
+        if (ofHistory == null || ofSection == null) {
+            return ofHistory == null ? ofSection : ofHistory;
+        }
+        Timestamp commit = NewestSection.commit(ofHistory);
+        int order = commit.compareTo(NewestSection.commit(ofSection));
+        if (order != 0) {
+            return order > 0 ? ofHistory : ofSection;
+        }
+        return NewestSection.entry(
+                commit,
+                NewestSection.prevailing(
+                        VersionKey.encode(key, commit),
+                        NewestSection.record(ofHistory),
+                        NewestSection.record(ofSection),
+                        snapshot::get));
     }
 
     private Cursor history(ByteSlice prefix) {

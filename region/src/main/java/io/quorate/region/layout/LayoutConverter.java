@@ -32,9 +32,15 @@ public final class LayoutConverter {
 
     private final Env env;
     private final VersionEngine engine;
+    private final long portionBytesMax;
     private final LongAdder convertedBytes;
 
     public LayoutConverter(Env env, VersionEngine engine) {
+        this(env, engine, PORTION_BYTES_MAX);
+    }
+
+    LayoutConverter(Env env, VersionEngine engine, long portionBytesMax) {
+        this.portionBytesMax = portionBytesMax;
         this.env = env;
         this.engine = engine;
         convertedBytes = env.metrics().counter("quorate_region_converted_bytes_total");
@@ -63,7 +69,7 @@ public final class LayoutConverter {
         ByteSlice reached = from;
         long bytes = 0;
         while (!isDone()
-                && bytes < PORTION_BYTES_MAX
+                && bytes < portionBytesMax
                 && engine.backlog() == 0
                 && mayGoOn.getAsBoolean()) {
             long beganNanos = env.clock().nanos();

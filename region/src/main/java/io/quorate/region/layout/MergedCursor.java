@@ -1,6 +1,7 @@
 package io.quorate.region.layout;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.format.VersionKey;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A cursor over the union of both sections, by version keys. It gives up when either section's cursor does.
 final class MergedCursor implements Cursor {
+    private final EngineSnapshot stored;
     private final Cursor newest;
     private final Cursor history;
     private final KeyRange bounds;
@@ -24,7 +26,8 @@ final class MergedCursor implements Cursor {
     private boolean isValid;
 
     /// @param newest by user keys
-    MergedCursor(Cursor newest, Cursor history, KeyRange bounds) {
+    MergedCursor(EngineSnapshot stored, Cursor newest, Cursor history, KeyRange bounds) {
+        this.stored = stored;
         this.newest = newest;
         this.history = history;
         this.bounds = bounds;
@@ -91,6 +94,10 @@ final class MergedCursor implements Cursor {
 
     @Override
     public ByteSlice value() {
+        if (order == 0) {
+            return NewestSection.prevailing(
+                    history.key(), history.value(), newestRecord, stored::get);
+        }
         return order < 0 ? newestRecord : history.value();
     }
 

@@ -3,10 +3,12 @@ package io.quorate.region.layout;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.Version;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The keys and values of the newest section. A key is nine zero bytes and the user key, which sorts before every version
@@ -58,6 +60,24 @@ public final class NewestSection {
     /// The value inside an entry; null for a DELETE, and for a value in DEFAULT.
     public static @Nullable ByteSlice inlineValue(ByteSlice entry) {
         return WriteRecord.inlineValue(entry, Long.BYTES);
+    }
+
+    /// The record that counts where both sections have one at a version key. That is the history's, except for a rollback that
+    /// a commit has replaced, and for a replayed PUT whose value was moved into the newest section before.
+    ///
+    /// @param stored looks up a key
+    static ByteSlice prevailing(
+            ByteSlice versionKey,
+            ByteSlice ofHistory,
+            ByteSlice ofSection,
+            BiFunction<Family, ByteSlice, @Nullable ByteSlice> stored) {
+        if (!WriteRecord.refersToValue(ofHistory) || WriteRecord.refersToValue(ofSection)) {
+            return WriteRecord.isChange(ofHistory) ? ofHistory : ofSection;
+        }
+        ByteSlice valueKey =
+                VersionKey.withTimestamp(
+                        VersionKey.prefixOf(versionKey), WriteRecord.decode(ofHistory).start());
+        return stored.apply(Family.DEFAULT, valueKey) == null ? ofSection : ofHistory;
     }
 
     /// The user keys that may have a version key between two bounds.

@@ -61,6 +61,13 @@ final class SectionWriter {
     void promote(ByteSlice key, ByteSlice entry) {
         ByteSlice versionKey = VersionKey.encode(key, NewestSection.commit(entry));
         ByteSlice record = NewestSection.record(entry);
+        ByteSlice twin =
+                WriteRecord.refersToValue(record)
+                        ? recordIn(entry(NewestSection.key(key)), versionKey)
+                        : null;
+        if (twin != null) {
+            record = NewestSection.prevailing(versionKey, record, twin, stored::get);
+        }
         batch.delete(Family.WRITE, versionKey);
         place(
                 key,
@@ -106,7 +113,8 @@ final class SectionWriter {
         // After a crash, older entries are replayed below the files that were ingested.
         if (order < 0 || WriteRecord.isDeletion(record)) {
             batch.put(Family.WRITE, versionKey, record);
-        } else if (order == 0) {
+        } else if (order == 0 || WriteRecord.isShared(record)) {
+            // The sharer's own record may be there.
             batch.delete(Family.WRITE, versionKey);
         }
         if (order > 0 && before != null && WriteRecord.isPut(NewestSection.record(before))) {
@@ -121,7 +129,8 @@ final class SectionWriter {
         ByteSlice versionKey = VersionKey.encode(key, NewestSection.commit(entry));
         if (isOfBatch) {
             batch.put(Family.WRITE, versionKey, NewestSection.record(entry));
-        } else if (frontier.covers(key) || stored.get(Family.WRITE, versionKey) == null) {
+        } else if (frontier.covers(key)
+                || !prevailsInHistory(versionKey, NewestSection.record(entry))) {
             copies.put(Family.WRITE, versionKey, NewestSection.record(entry));
             copiedBytes += entry.length();
             if (copiedBytes >= COPIED_BYTES_MAX) {
@@ -130,6 +139,12 @@ final class SectionWriter {
                 copiedBytes = 0;
             }
         }
+    }
+
+    private boolean prevailsInHistory(ByteSlice versionKey, ByteSlice ofSection) {
+        ByteSlice twin = stored.get(Family.WRITE, versionKey);
+        return twin != null
+                && NewestSection.prevailing(versionKey, twin, ofSection, stored::get).equals(twin);
     }
 
     private void delete(ByteSlice versionKey) {

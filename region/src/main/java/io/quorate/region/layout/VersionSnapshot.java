@@ -83,13 +83,15 @@ public final class VersionSnapshot implements EngineSnapshot {
     @Override
     public @Nullable ByteSlice get(Family family, ByteSlice key) {
         ByteSlice value = stored.get(family, key);
-        if (value != null || family != Family.WRITE) {
+        if (family != Family.WRITE) {
             return value;
         }
         ByteSlice entry = sectionEntry(VersionKey.userKey(key));
-        return entry != null && NewestSection.commit(entry).equals(VersionKey.timestamp(key))
-                ? NewestSection.record(entry)
-                : null;
+        if (entry == null || !NewestSection.commit(entry).equals(VersionKey.timestamp(key))) {
+            return value;
+        }
+        ByteSlice record = NewestSection.record(entry);
+        return value == null ? record : NewestSection.prevailing(key, value, record, stored::get);
     }
 
     @Override
@@ -111,6 +113,7 @@ public final class VersionSnapshot implements EngineSnapshot {
             return storedCursor(family, lower, upper, tombstonesMax);
         }
         return new MergedCursor(
+                stored,
                 section(NewestSection.userKeysBetween(lower, upper), tombstonesMax),
                 storedCursor(family, NewestSection.excludedFrom(lower), upper, tombstonesMax),
                 new KeyRange(lower, upper));

@@ -35,6 +35,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Compares the engine with one sorted map of all records, under writes, steps of the conversion, files, sweeps, copies and
 /// crashes.
@@ -74,6 +76,58 @@ class VersionEngineTest {
             }
             assertThat(keys).containsExactlyElementsOf(run.model.keySet());
             assertThat(raw.countBytes(Family.STATE, ByteSlice.EMPTY, null, 1)).isZero();
+        }
+    }
+
+    /// A KEY SHARE lock may commit at the timestamp of a later PUT, and a made-up outcome token may leave a rollback there.
+    @ParameterizedTest
+    @EnumSource(names = {"LOCK", "ROLLBACK"})
+    void aPutReplacesTheRecordAtItsTimestamp(Kind earlier) {
+        Run run = new Run(1);
+        run.engine.convert(1);
+        WriteRecord put = run.add(key(5), Kind.PUT, 10);
+        ByteSlice at = run.model.firstKey();
+        WriteRecord first =
+                earlier == Kind.LOCK
+                        ? WriteRecord.committing(
+                                LockKind.LOCK, new Timestamp(2), null, RowLock.KEY_SHARE)
+                        : WriteRecord.rollback(VersionKey.timestamp(at), true);
+        WriteRecord second = earlier == Kind.LOCK ? put.sharedWith(first) : put;
+        run.put(Family.WRITE, at, first.encode());
+        run.put(Family.WRITE, at, second.encode());
+        run.model.put(at, second);
+
+        run.check();
+        try (VersionSnapshot now = run.engine.snapshot();
+                MvccReader reader = new MvccReader(now, KeyRange.ALL)) {
+            assertThat(reader.recordAt(key(5), VersionKey.timestamp(at))).isEqualTo(second);
+            assertThat(reader.recordOf(key(5), put.start())).isNotNull();
+        }
+        run.copy();
+        run.checkNothingLeaks();
+    }
+
+    /// A file is durable ahead of the applied index, so the conversion may take its values before its entry is replayed.
+    @Test
+    void aReplayedFileKeepsTheValuesThatWereMovedInline() {
+        for (int seed = 0; seed < 10; seed++) {
+            Run run = new Run(seed);
+            WriteRecord put = run.add(key(5), Kind.PUT, 300);
+            run.put(Family.DEFAULT, VersionKey.encode(key(5), put.start()), put.shortValue());
+            try (SstFormat.Writer writer = run.engine.sstFormat().newWriter(Family.WRITE)) {
+                writer.put(run.model.firstKey(), Run.logged(put).encode());
+                ByteSlice file = writer.finish();
+                run.engine.ingestUnconverted(file, KeyRange.ALL);
+                run.engine.convert(10);
+                run.engine.ingestUnconverted(file, KeyRange.ALL);
+            }
+
+            run.check();
+            run.write();
+            run.check();
+            run.engine.convert(100);
+            run.check();
+            run.checkNothingLeaks();
         }
     }
 
@@ -156,6 +210,12 @@ class VersionEngineTest {
                 }
                 default -> write();
             }
+        }
+
+        void put(Family family, ByteSlice key, ByteSlice value) {
+            EngineBatch batch = new EngineBatch();
+            batch.put(family, key, value);
+            apply(() -> engine.write(batch));
         }
 
         void apply(Runnable entry) {

@@ -46,7 +46,7 @@ class IngestedCommitTest {
                 Gateway gateway = world.gateway();
                 assertThat(insert(gateway, AUTOCOMMIT, 0).commits()).isTrue();
                 world.sleep(200);
-                assertThat(world.stores.counted(FILES)).isEqualTo(4);
+                assertThat(world.stores.counted(FILES)).isEqualTo(3);
                 assertThat(world.locks()).isEmpty();
 
                 assertThat(Session.text(insert(gateway, AUTOCOMMIT, 0).commit()))
@@ -55,7 +55,7 @@ class IngestedCommitTest {
                         gateway.begin(AUTOCOMMIT, t -> keys(0).forEach(key -> t.put(key, key)));
                 assertThat(update.commits()).isTrue();
                 world.sleep(200);
-                assertThat(world.stores.counted(FILES)).isEqualTo(4);
+                assertThat(world.stores.counted(FILES)).isEqualTo(3);
             });
         }
     }
@@ -127,7 +127,7 @@ class IngestedCommitTest {
                 world.split("c");
                 assertThat(insert(world.gateway(), SNAPSHOT, 0).commits()).isTrue();
                 world.sleep(200);
-                assertThat(world.stores.counted(FILES)).isEqualTo(4);
+                assertThat(world.stores.counted(FILES)).isEqualTo(3);
             });
             world.stores.restart(late);
 
@@ -145,7 +145,7 @@ class IngestedCommitTest {
 
                 assertThat(insert(gateway, AUTOCOMMIT, 0).commits()).isTrue();
                 world.sleep(200);
-                assertThat(world.stores.counted(FILES)).isEqualTo(4);
+                assertThat(world.stores.counted(FILES)).isEqualTo(3);
                 assertThat(world.locks()).isEmpty();
                 RegionCluster.NODES.forEach(world.stores::losePower);
                 RegionCluster.NODES.forEach(world.stores::restart);
@@ -199,9 +199,10 @@ class IngestedCommitTest {
         return keys;
     }
 
-    /// Every tenth value is too long to stand in its lock.
+    /// In the second region every tenth value is too long to stand in its lock. Those are committed by a batch, which moves them
+    /// into their records.
     private static ByteSlice valueOf(ByteSlice key) {
-        return key(key.toUtf8().repeat(key.toUtf8().endsWith("0") ? 50 : 1));
+        return key(key.toUtf8().repeat(key.toUtf8().matches("n.*0") ? 50 : 1));
     }
 
     private static Session insert(Gateway gateway, TransactionOptions options, int table) {
