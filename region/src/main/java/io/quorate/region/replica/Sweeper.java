@@ -112,7 +112,7 @@ final class Sweeper {
         swept.markIn(context.engine());
         ChangeIndex.trim(context.engine(), machine.descriptor().id(), until);
         kept = Math.max(0, left);
-        machine.size().invalidate();
+        swept.subtractFrom(machine.size());
         EngineBatch record = new EngineBatch();
         RegionRecords.putSwept(record, machine.descriptor().id(), until);
         context.engine().write(record);

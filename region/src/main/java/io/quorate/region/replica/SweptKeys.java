@@ -7,6 +7,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.GarbageScan;
+import io.quorate.region.split.RegionSize;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -20,6 +21,7 @@ final class SweptKeys {
     private long records;
     private long deletes;
     private long replacedBytes;
+    private long keyBytes;
 
     /// Both inclusive.
     private record Bounds(ByteSlice first, ByteSlice last) {
@@ -35,7 +37,17 @@ final class SweptKeys {
         replacedBytes += page.replacedBytes();
         for (EngineBatch.Write delete : page.garbage().writes()) {
             deletes++;
+            keyBytes += delete.key().length();
             deleted.merge(delete.family(), new Bounds(delete.key(), delete.key()), Bounds::with);
+        }
+    }
+
+    /// The sizes of values in DEFAULT are unknown.
+    void subtractFrom(RegionSize size) {
+        if (deleted.containsKey(Family.DEFAULT)) {
+            size.invalidate();
+        } else {
+            size.shrank(Math.max(keyBytes, replacedBytes));
         }
     }
 

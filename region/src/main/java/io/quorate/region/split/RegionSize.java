@@ -32,9 +32,15 @@ public final class RegionSize {
 
     private static final long SURELY_LARGE_BYTES = 32 * PART_COUNT_BYTES;
 
+    /// A region is counted again once sweeps have removed this part of it.
+    private static final int SWEPT_SHARE = 8;
+
     private final StorageEngine engine;
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong removals = new AtomicLong();
+
+    /// The bytes that sweeps have removed since `removals` last rose.
+    private final AtomicLong swept = new AtomicLong();
 
     /// Owned by the thread that calls [#splitKeys].
     private @Nullable Measure measure;
@@ -99,8 +105,17 @@ public final class RegionSize {
         written.addAndGet(bytes);
     }
 
+    /// A sweep removed so many bytes. Small removals add up first, so that counting costs in proportion to what changed.
+    public void shrank(long bytes) {
+        Measure known = counted;
+        if (known == null || swept.addAndGet(bytes) * SWEPT_SHARE >= known.bytes()) {
+            invalidate();
+        }
+    }
+
     /// Data left the region or was replaced.
     public void invalidate() {
+        swept.set(0);
         removals.incrementAndGet();
     }
 

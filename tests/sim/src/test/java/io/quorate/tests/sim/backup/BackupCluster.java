@@ -9,6 +9,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.region.SplitConfig;
 import io.quorate.server.backup.BackupJob;
 import io.quorate.server.backup.Gateways;
@@ -80,10 +81,15 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     }
 
     BackupCluster(long seed, int day, VersionRange release) {
+        this(seed, day, release, new Cluster.Layout(PlacementConfig.STANDARD, 1, SPLITS));
+    }
+
+    BackupCluster(long seed, int day, VersionRange release, Cluster.Layout layout) {
         world = new SimWorld(seed);
         random = world.random("backup");
         Cluster.NODES.forEach(node -> world.machine(node).clock().jumpMillis(day * DAY_MILLIS));
-        Cluster cluster = Cluster.withoutCollector(world, SPLITS, this::start);
+        Cluster cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::start);
+        cluster.collectNoGarbage();
         cluster.startAs(release);
         cluster.mergeBy(node ->
                 lives.containsKey(node)
