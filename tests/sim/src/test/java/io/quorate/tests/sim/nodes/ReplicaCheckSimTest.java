@@ -155,7 +155,7 @@ final class ReplicaCheckSimTest {
         assertThat(
                         sql(
                                 "CREATE TABLE t (id INT PRIMARY KEY, body TEXT)",
-                                "INSERT INTO t SELECT g, repeat('b', 300) FROM generate_series(1, 50) g"))
+                                "INSERT INTO t SELECT g, repeat('b', 10000) FROM generate_series(1, 50) g"))
                 .isEmpty();
         world.runFor(Duration.ofMillis(500));
     }
@@ -172,7 +172,7 @@ final class ReplicaCheckSimTest {
                         sql(
                                 "ALTER TABLE t TRANSFER LEADER TO " + node.value(),
                                 "SELECT 0, count(*), sum(length(body)) FROM t"))
-                .containsExactly("50 15000");
+                .containsExactly("50 500000");
     }
 
     private int votersOn(NodeId node) {

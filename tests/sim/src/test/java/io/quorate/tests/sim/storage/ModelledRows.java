@@ -1,0 +1,254 @@
+package io.quorate.tests.sim.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LoadPage;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.VersionPage;
+import io.quorate.region.api.VersionQuery;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.Statements;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A range of keys with one writer, which knows its rows after each commit and compares reads and exports with them. Its
+/// methods block a task outside the nodes.
+final class ModelledRows {
+    private static final int HOT_KEYS = 40;
+    private static final int PAGE_KEYS = 70;
+    private static final List<Integer> ROW_BYTES =
+            List.of(10, 10, 10, 255, 256, 300, 300, 1_000, 8 << 10, 10_000);
+    private static final long POLL_NANOS = 100_000_000L;
+
+    private final SimWorld world;
+    private final Cluster cluster;
+    private final String prefix;
+    private final KeyRange range;
+    private final SimRandom random;
+    private final Consumer<String> events;
+    private final SortedMap<ByteSlice, ByteSlice> rows = new TreeMap<>();
+    private final List<State> states = new ArrayList<>();
+    private int nextKey = HOT_KEYS;
+
+    private record State(Timestamp at, SortedMap<ByteSlice, ByteSlice> rows) {}
+
+    /// @param events told the name of each check that has passed
+    ModelledRows(SimWorld world, Cluster cluster, String prefix, Consumer<String> events) {
+        this.world = world;
+        this.cluster = cluster;
+        this.prefix = prefix;
+        this.events = events;
+        range = KeyRange.prefix(ByteSlice.utf8(prefix));
+        random = world.random(prefix);
+    }
+
+    ByteSlice anyKey() {
+        return key(random.nextInt(random.chance(0.7) ? HOT_KEYS : nextKey));
+    }
+
+    /// Puts and deletes a few rows.
+    void change() {
+        SortedMap<ByteSlice, Optional<ByteSlice>> writes = new TreeMap<>();
+        for (int left = 1 + random.nextInt(6); left > 0; left--) {
+            writes.put(
+                    anyKey(),
+                    random.chance(0.3)
+                            ? Optional.empty()
+                            : Optional.of(value(ROW_BYTES.get(random.nextInt(ROW_BYTES.size())))));
+        }
+        commit(writes);
+        record(writes);
+    }
+
+    /// Adds enough new rows for a file, by a bulk load or a transaction.
+    void append() {
+        SortedMap<ByteSlice, Optional<ByteSlice>> writes = new TreeMap<>();
+        LoadPage.Builder builder = new LoadPage.Builder();
+        int bytes = random.chance(0.5) ? 10 : 300;
+        boolean isLoad = random.chance(0.75);
+        // A shorter transaction would commit asynchronously, without files.
+        for (int i = 0; i < (isLoad ? PAGE_KEYS : 4 * PAGE_KEYS); i++) {
+            ByteSlice key = key(nextKey++);
+            ByteSlice value = value(bytes);
+            builder.add(key, value);
+            writes.put(key, Optional.of(value));
+        }
+        LoadPage page = builder.take();
+        if (!isLoad
+                || !Objects.equals(
+                        attempt(node -> node.transactions().loader().load(page) == null), true)) {
+            commit(writes);
+        }
+        record(writes);
+    }
+
+    /// Reads a recent state and exports the changes since, unless it was collected or a node fails.
+    void checkPast() {
+        State then = states.get(Math.max(0, states.size() - 2 - random.nextInt(10)));
+        State now = states.getLast();
+        if (reads(then)) {
+            events.accept("old read");
+        }
+        SortedMap<ByteSlice, ByteSlice> restored =
+                attempt(node -> withChanges(node, then, now.at()));
+        if (restored != null) {
+            assertSame(restored, now);
+            events.accept("incremental export");
+        }
+    }
+
+    void checkPresent() {
+        do {
+            record(new TreeMap<>());
+        } while (!reads(states.getLast()));
+    }
+
+    private boolean reads(State state) {
+        SortedMap<ByteSlice, ByteSlice> read =
+                attempt(node -> {
+                    SortedMap<ByteSlice, ByteSlice> found = new TreeMap<>();
+                    Transaction reader =
+                            node.transactions().beginAt(Statements.SNAPSHOT, state.at());
+                    try {
+                        reader.beginStatement();
+                        try (Transaction.RowCursor cursor =
+                                reader.scan(range, random.chance(0.5), 100)) {
+                            for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
+                                found.put(row.key(), row.value());
+                            }
+                        }
+                        for (int i = 0; i < 4; i++) {
+                            ByteSlice key = anyKey();
+                            assertThat(reader.get(key)).isEqualTo(state.rows().get(key));
+                        }
+                    } finally {
+                        reader.rollback();
+                    }
+                    return found;
+                });
+        if (read != null) {
+            assertSame(read, state);
+        }
+        return read != null;
+    }
+
+    private static void assertSame(SortedMap<ByteSlice, ByteSlice> found, State state) {
+        assertThat(
+                        Stream.concat(found.keySet().stream(), state.rows().keySet().stream())
+                                .filter(key ->
+                                        !Objects.equals(found.get(key), state.rows().get(key))))
+                .as("keys that differ at %s", state.at())
+                .isEmpty();
+    }
+
+    private SortedMap<ByteSlice, ByteSlice> withChanges(
+            Cluster.Node node, State base, Timestamp until) {
+        SortedMap<ByteSlice, ByteSlice> restored = new TreeMap<>(base.rows());
+        Set<ByteSlice> seen = new HashSet<>();
+        VersionQuery query =
+                new VersionQuery(range, base.at(), until, false, 1 + random.nextInt(50_000));
+        while (query != null) {
+            VersionQuery.Result result = node.transactions().export(query);
+            VersionPage.Cursor versions = result.page().cursor();
+            while (versions.next()) {
+                if (seen.add(versions.key())) {
+                    restored.compute(versions.key(), (_, _) -> versions.value());
+                }
+            }
+            query = result.rest();
+        }
+        return restored;
+    }
+
+    /// Repeats the same writes until they are acknowledged, so that unknown outcomes do not matter.
+    private void commit(SortedMap<ByteSlice, Optional<ByteSlice>> writes) {
+        retry(node -> {
+            Transaction writer =
+                    node.transactions()
+                            .begin(Statements.KINDS.get(random.nextInt(Statements.KINDS.size())));
+            try {
+                Statements.run(
+                        writer,
+                        () ->
+                                writes.forEach((key, value) ->
+                                        value.ifPresentOrElse(
+                                                row -> writer.put(key, row),
+                                                () -> writer.delete(key))));
+                return writer.commit(Timestamp.MAX);
+            } catch (QuorateException error) {
+                writer.rollback();
+                throw error;
+            }
+        });
+    }
+
+    private void record(SortedMap<ByteSlice, Optional<ByteSlice>> writes) {
+        writes.forEach((key, value) -> rows.compute(key, (_, _) -> value.orElse(null)));
+        states.add(new State(retry(node -> node.tso().oracle().next()), new TreeMap<>(rows)));
+    }
+
+    private <T> T retry(Function<Cluster.Node, T> work) {
+        for (int tries = 0; tries < 200; tries++) {
+            T result = attempt(work);
+            if (result != null) {
+                return result;
+            }
+            world.env().tasks().sleepNanos(POLL_NANOS);
+        }
+        throw new AssertionError("the cluster stays unavailable");
+    }
+
+    /// Runs on any node; null if that dies, or the work fails as it may under faults.
+    private <T> @Nullable T attempt(Function<Cluster.Node, T> work) {
+        List<Cluster.Node> nodes = cluster.running();
+        Cluster.Node node = nodes.get(random.nextInt(nodes.size()));
+        Promise<Optional<T>> result = new Promise<>();
+        node.env()
+                .tasks()
+                .start(
+                        prefix,
+                        () -> {
+                            try {
+                                result.complete(Optional.of(work.apply(node)));
+                            } catch (QuorateException error) {
+                                if (!Statements.isUnknown(error)) {
+                                    Statements.checkAborted(error);
+                                }
+                                result.complete(Optional.empty());
+                            }
+                        });
+        while (cluster.running().contains(node)) {
+            Optional<T> done = result.await(world.env(), POLL_NANOS);
+            if (done != null) {
+                return done.orElse(null);
+            }
+        }
+        return null;
+    }
+
+    private ByteSlice key(int number) {
+        return ByteSlice.utf8(prefix + (10_000 + number));
+    }
+
+    private ByteSlice value(int bytes) {
+        return ByteSlice.utf8((100_000 + random.nextInt(900_000)) + "v".repeat(bytes - 6));
+    }
+}

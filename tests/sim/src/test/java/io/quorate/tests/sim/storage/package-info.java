@@ -1,0 +1,5 @@
+/// The conversion of stored rows after an upgrade.
+@NullMarked
+package io.quorate.tests.sim.storage;
+
+import org.jspecify.annotations.NullMarked;
