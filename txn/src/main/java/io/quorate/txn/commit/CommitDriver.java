@@ -170,13 +170,19 @@ final class CommitDriver {
         return !isOnePhase && committed.size() < plan.mutations().size();
     }
 
-    /// All keys, cut as for their first prewrites.
-    List<List<ByteSlice>> keysByBatch() {
+    /// All keys, in pages of whole prewrites with about as many bytes as a bulk one. Replicas read the values of the keys
+    /// that they commit, so no request exceeds a page.
+    List<List<ByteSlice>> commitPages() {
+        int batchesPerPage = BatchLimit.BULK.bytes() / plan.batchLimit().bytes();
         List<List<ByteSlice>> keys = new ArrayList<>();
         int from = 0;
-        for (List<Mutation> batch : firstBatches) {
-            keys.add(plan.keys().subList(from, from + batch.size()));
-            from += batch.size();
+        int to = 0;
+        for (int i = 1; i <= firstBatches.size(); i++) {
+            to += firstBatches.get(i - 1).size();
+            if (i % batchesPerPage == 0 || i == firstBatches.size()) {
+                keys.add(plan.keys().subList(from, to));
+                from = to;
+            }
         }
         return keys;
     }
@@ -437,12 +443,15 @@ final class CommitDriver {
     }
 
     private List<ByteSlice> batchOfPrimary() {
-        int place = Collections.binarySearch(plan.keys(), plan.primary());
+        List<ByteSlice> page =
+                commitPages().stream()
+                        .filter(keys -> keys.getLast().compareTo(plan.primary()) >= 0)
+                        .findFirst()
+                        .orElseThrow();
+        int place = Collections.binarySearch(page, plan.primary());
         List<ByteSlice> near =
-                plan.keys()
-                        .subList(
-                                Math.max(0, place - NEAR_KEYS),
-                                Math.min(plan.keys().size(), place + NEAR_KEYS));
+                page.subList(
+                        Math.max(0, place - NEAR_KEYS), Math.min(page.size(), place + NEAR_KEYS));
         for (List<ByteSlice> batch : calls.batches(near)) {
             if (batch.contains(plan.primary())) {
                 List<ByteSlice> keys = new ArrayList<>(batch);

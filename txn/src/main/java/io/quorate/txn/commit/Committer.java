@@ -207,10 +207,7 @@ public final class Committer {
         if (driver.protocol() != CommitProtocol.ASYNC) {
             // A file that removes locks would have to flush those that a shorter batch has put into
             // a memtable.
-            List<List<ByteSlice>> pages =
-                    plan.batchLimit().equals(BatchLimit.BULK)
-                            ? driver.keysByBatch()
-                            : pagesOf(plan.keys());
+            List<List<ByteSlice>> pages = driver.commitPages();
             inBackground(
                     "commit-rest",
                     () -> deliver(pages, driver.committed(), plan.batchLimit(), request));

@@ -92,6 +92,37 @@ class IngestedCommitTest {
         assertThat(committed).containsExactly(4_096, 12_288, 16_384, 232);
     }
 
+    /// Each replica moves the values of a commit into their records, and holds them in memory meanwhile.
+    @Test
+    void wideRowsAreCommittedAFewMebibytesAtATime() {
+        List<Integer> committed = new ArrayList<>();
+        ByteSlice wide = ByteSlice.wrap(new byte[8 << 10]);
+        try (ProtocolWorld world = new ProtocolWorld(1)) {
+            world.run(() -> {
+                Gateway gateway = world.gateway();
+                gateway.tap =
+                        (request, onward) -> {
+                            if (request instanceof RegionRequest.Commit commit) {
+                                committed.add(commit.keys().size());
+                            }
+                            return onward.apply(request);
+                        };
+                Session update =
+                        gateway.begin(
+                                AUTOCOMMIT,
+                                transaction -> {
+                                    for (int row = 1_000; row < 2_000; row++) {
+                                        transaction.put(key("b" + row), wide);
+                                    }
+                                });
+                assertThat(update.commits()).isTrue();
+                world.sleep(500);
+                assertThat(world.locks()).isEmpty();
+            });
+        }
+        assertThat(committed).isNotEmpty().allMatch(keys -> keys <= 512);
+    }
+
     @Test
     void aWriterThatWaitsForALockIsWokenByTheFileThatRemovesIt() {
         try (ProtocolWorld world = new ProtocolWorld(1)) {
