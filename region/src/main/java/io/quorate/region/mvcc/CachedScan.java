@@ -61,6 +61,23 @@ public final class CachedScan {
     ///
     /// @param engine of the snapshot, to fill the cache from
     public RangeScan.Page page(int limit, int bytesMax, StorageEngine engine) {
+        return page(
+                limit,
+                bytesMax,
+                engine,
+                FILL_ROWS_MIN,
+                (rest, rowsLeft, bytesLeft) ->
+                        RangeScan.scan(snapshot, rest, reverse, rowsLeft, bytesLeft, view));
+    }
+
+    /// Reads what the cache lacks.
+    interface Source {
+        RangeScan.Page read(KeyRange range, int limit, int bytesMax);
+    }
+
+    /// @param fillRowsMin a page of fewer rows is not cached
+    RangeScan.Page page(
+            int limit, int bytesMax, StorageEngine engine, int fillRowsMin, Source source) {
         KeyRange rest = range;
         try (MvccReader older = new MvccReader(snapshot.engine(), range)) {
             while (rest != null && deadKeys <= DEAD_KEYS_MAX + rows.size()) {
@@ -77,19 +94,12 @@ public final class CachedScan {
         if (rest == null) {
             return new RangeScan.Page(null, rows, null);
         }
-        RangeScan.Page stored =
-                RangeScan.scan(
-                        snapshot,
-                        rest,
-                        reverse,
-                        limit - rows.size(),
-                        (int) (bytesMax - bytes),
-                        view);
+        RangeScan.Page stored = source.read(rest, limit - rows.size(), (int) (bytesMax - bytes));
         if (stored.blocking() != null) {
             return stored;
         }
         rows.addAll(stored.rows());
-        if (rows.size() >= FILL_ROWS_MIN && rows.size() <= FILL_ROWS_MAX && spans.admits()) {
+        if (rows.size() >= fillRowsMin && rows.size() <= FILL_ROWS_MAX && spans.admits()) {
             spans.fill(scanned(rest, stored.resumeAt()), gap -> load(engine, gap));
         }
         return new RangeScan.Page(null, rows, stored.resumeAt());

@@ -25,10 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// without a row are reported to the [SkippingCursor], so that the next scan jumps them.
 public final class RangeScan implements AutoCloseable {
 
-    /// [#scanEach] stops inside a range only this far beyond its page. A reader that resumes there asks for the full limit
-    /// again, and would read a long range to its end.
-    private static final int PAGES_PER_RANGE_MAX = 8;
-
     private final SkippingSnapshot snapshot;
     private final KeyRange range;
     private final ReadView view;
@@ -36,6 +32,9 @@ public final class RangeScan implements AutoCloseable {
     private final SkippingCursor writes;
 
     private final KeyRecords history;
+
+    /// Opened by the first [#front].
+    private @Nullable SkippingCursor frontLocks;
 
     /// The newest change of the key that was visited last.
     private Timestamp newestOfKey = Timestamp.ZERO;
@@ -75,21 +74,9 @@ public final class RangeScan implements AutoCloseable {
         }
     }
 
-    /// Reads up to `limit` rows of each range, and stops after the range that makes it `bytesMax` bytes, or
-    /// inside one of wide rows.
-    ///
-    /// @param ranges one at least, in order, without overlaps
-    public static Page scanEach(
-            SkippingSnapshot snapshot,
-            List<KeyRange> ranges,
-            int limit,
-            int bytesMax,
-            ReadView view) {
-        KeyRange all = new KeyRange(ranges.getFirst().start(), ranges.getLast().end());
-        try (RangeScan scan = new RangeScan(snapshot, all, view.opaque(), false);
-                SkippingCursor locks = snapshot.locks(all, false)) {
-            return scan.fronts(ranges, limit, bytesMax, locks);
-        }
+    /// For [#front] of ranges within this one. Close it.
+    static RangeScan over(SkippingSnapshot snapshot, KeyRange range, ReadView view) {
+        return new RangeScan(snapshot, range, view.opaque(), false);
     }
 
     /// For reading key by key. Close it.
@@ -104,6 +91,9 @@ public final class RangeScan implements AutoCloseable {
 
     @Override
     public void close() {
+        if (frontLocks != null) {
+            frontLocks.close();
+        }
         history.close();
         writes.close();
     }
@@ -160,41 +150,35 @@ public final class RangeScan implements AutoCloseable {
         return page(null, rows, isDone ? null : behind);
     }
 
-    private Page fronts(List<KeyRange> ranges, int limit, int bytesMax, SkippingCursor locks) {
+    /// Reads up to `limit` rows of a part of the range, or about `bytesMax` bytes. Parts come in ascending order.
+    Page front(KeyRange part, int limit, int bytesMax) {
+        if (frontLocks == null || isBefore(writes, part.start())) {
+            writes.beginAt(part.start());
+        }
         List<KeyValue> rows = new ArrayList<>();
         long bytes = 0;
-        for (KeyRange each : ranges) {
-            if (bytes >= bytesMax) {
-                return new Page(null, rows, each.start());
-            }
-            ByteSlice end = each.end();
-
-            writes.beginAt(each.start());
-            ByteSlice resumeAt = null;
-            for (int left = limit; left > 0 && isBefore(writes, end); ) {
-                if (bytes >= (long) PAGES_PER_RANGE_MAX * bytesMax) {
-                    resumeAt = rows.getLast().key().successor();
-                    break;
-                }
-                ByteSlice key = writes.key();
-                ByteSlice value = visit(key);
-                if (value != null) {
-                    rows.add(new KeyValue(key, value));
-                    bytes += key.length() + value.length();
-                    left--;
-                }
-            }
-            for (locks.beginAt(each.start()); isBefore(locks, end); locks.passLock()) {
-                LockRecord lock = LockRecord.decode(locks.value());
-                if (view.isBlockedBy(lock)) {
-                    return new Page(lock.info(locks.key()), List.of(), null);
-                }
-            }
-            if (resumeAt != null) {
-                return new Page(null, rows, resumeAt);
+        while (rows.size() < limit && bytes < bytesMax && isBefore(writes, part.end())) {
+            ByteSlice key = writes.key();
+            ByteSlice value = visit(key);
+            if (value != null) {
+                rows.add(new KeyValue(key, value));
+                bytes += (long) key.length() + value.length();
             }
         }
-        return new Page(null, rows, null);
+        SkippingCursor locks = frontLocks == null ? snapshot.locks(range, false) : frontLocks;
+        boolean isBehind = frontLocks == null || isBefore(locks, part.start());
+        frontLocks = locks;
+        if (isBehind) {
+            locks.beginAt(part.start());
+        }
+        for (; isBefore(locks, part.end()); locks.passLock()) {
+            LockRecord lock = LockRecord.decode(locks.value());
+            if (view.isBlockedBy(lock)) {
+                return new Page(lock.info(locks.key()), List.of(), null);
+            }
+        }
+        return new Page(
+                null, rows, isBefore(writes, part.end()) ? rows.getLast().key().successor() : null);
     }
 
     private static boolean isBefore(SkippingCursor cursor, @Nullable ByteSlice end) {

@@ -24,6 +24,7 @@ import io.quorate.region.cache.CachedRows;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.mvcc.CachedScan;
+import io.quorate.region.mvcc.MultiRangeScan;
 import io.quorate.region.mvcc.PointReads;
 import io.quorate.region.mvcc.ProgramFeed;
 import io.quorate.region.mvcc.RangeScan;
@@ -221,9 +222,15 @@ final class ReadPipeline {
                     if (here.isEmpty()) {
                         return new RegionError.KeyNotInRegion(machine.descriptor());
                     }
-                    RangeScan.Page page =
-                            RangeScan.scanEach(
-                                    snapshot, here, request.limit(), request.bytesMax(), view);
+                    RangeScan.Page page;
+                    try (MultiRangeScan scan = new MultiRangeScan(snapshot, here, view)) {
+                        page =
+                                scan.page(
+                                        request.limit(),
+                                        request.bytesMax(),
+                                        machine.cache().rows().spans(),
+                                        context.engine());
+                    }
                     LockInfo blocking = page.blocking();
                     return blocking != null
                             ? new RegionReply.Rows(new KeyError.Locked(blocking), List.of(), null)

@@ -32,6 +32,7 @@ import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.SpanCheck;
+import io.quorate.region.mvcc.Uncached;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
@@ -340,7 +341,7 @@ final class ScriptWorld {
         int bytesMax = (int) line.number("bytes", Integer.MAX_VALUE);
         try (EngineSnapshot snapshot = engine.snapshot()) {
             return show(
-                    RangeScan.scanEach(
+                    Uncached.scanEach(
                             SkippingSnapshot.plain(snapshot), ranges, limit, bytesMax, view(line)));
         }
     }

@@ -215,6 +215,8 @@ class CachedHeadsTest {
             try (EngineSnapshot snapshot = reader.snapshot()) {
                 if (random.nextBoolean()) {
                     get(reader, snapshot, isFresh);
+                } else if (random.nextInt(3) == 0) {
+                    scanEach(reader.view(), snapshot);
                 } else {
                     scan(reader.view(), snapshot);
                 }
@@ -276,6 +278,42 @@ class CachedHeadsTest {
                                     ? new KeyRange(resumeAt, range.end())
                                     : new KeyRange(range.start(), resumeAt);
             expect(page.rows(), covered, reverse, view);
+        }
+
+        private void scanEach(ReadView view, EngineSnapshot snapshot) {
+            List<KeyRange> ranges = new ArrayList<>();
+            for (int from = random.nextInt(KEYS);
+                    from < KEYS && ranges.size() < 4;
+                    from += random.nextInt(3)) {
+                ByteSlice start = key(from);
+                from += 1 + random.nextInt(4);
+                ranges.add(new KeyRange(start, key(from)));
+            }
+            int limit = 1 + random.nextInt(4);
+            try (MultiRangeScan scan =
+                    new MultiRangeScan(SkippingSnapshot.plain(snapshot), ranges, view)) {
+                RangeScan.Page page =
+                        scan.page(
+                                limit,
+                                random.nextBoolean() ? 100 : 1 << 20,
+                                known.rows().spans(),
+                                busy);
+                for (KeyRange range : page.blocking() == null ? ranges : List.<KeyRange>of()) {
+                    List<KeyValue> rows =
+                            page.rows().stream().filter(row -> range.contains(row.key())).toList();
+                    KeyRange covered =
+                            range.intersect(
+                                    new KeyRange(
+                                            ByteSlice.EMPTY,
+                                            rows.size() == limit
+                                                    ? rows.getLast().key().successor()
+                                                    : page.resumeAt()));
+                    assertThat(rows.size()).isLessThanOrEqualTo(covered.isEmpty() ? 0 : limit);
+                    if (!covered.isEmpty()) {
+                        expect(rows, covered, false, view);
+                    }
+                }
+            }
         }
 
         private void expect(List<KeyValue> rows, KeyRange range, boolean reverse, ReadView view) {

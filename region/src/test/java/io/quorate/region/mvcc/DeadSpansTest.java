@@ -471,7 +471,7 @@ class DeadSpansTest {
                     Function<SkippingSnapshot, Object> question =
                             switch (random.nextInt(4)) {
                                 case 0 ->
-                                        each -> RangeScan.scanEach(each, two, limit, 1 << 20, view);
+                                        each -> Uncached.scanEach(each, two, limit, 1 << 20, view);
                                 case 1 ->
                                         each ->
                                                 SpanCheck.run(
