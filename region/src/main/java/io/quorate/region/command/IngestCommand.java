@@ -64,6 +64,11 @@ public final class IngestCommand implements WriteCommand {
     }
 
     @Override
+    public boolean latchesAllKeys() {
+        return false;
+    }
+
+    @Override
     public Timestamp opensFor() {
         return request.sent();
     }

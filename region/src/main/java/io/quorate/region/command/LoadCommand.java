@@ -71,6 +71,11 @@ public final class LoadCommand implements WriteCommand {
     }
 
     @Override
+    public boolean latchesAllKeys() {
+        return request.isShared();
+    }
+
+    @Override
     public Timestamp opensFor() {
         return request.start();
     }

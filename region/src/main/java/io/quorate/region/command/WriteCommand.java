@@ -16,6 +16,11 @@ public interface WriteCommand {
     /// The keys it reads and writes: it runs under their latches.
     List<ByteSlice> keys();
 
+    /// Whether it writes no other keys than its [#keys].
+    default boolean latchesAllKeys() {
+        return true;
+    }
+
     Outcome evaluate(MvccReader reader);
 
     /// When the transaction started for which this locks keys or writes versions; null for a command that

@@ -25,6 +25,7 @@ final class SectionWriter {
 
     private final StorageEngine stored;
     private final Frontier frontier;
+    private final Map<ByteSlice, ByteSlice> replaced;
     private final EngineBatch batch = new EngineBatch();
 
     /// The writes to the newest section so far, by its keys; null for a deletion.
@@ -34,10 +35,13 @@ final class SectionWriter {
     private final Map<ByteSlice, @Nullable ByteSlice> values = new LinkedHashMap<>();
 
     private EngineBatch copies = new EngineBatch();
+    private long movedBytes;
     private long copiedBytes;
     private long fetchedBytes;
 
-    SectionWriter(StorageEngine stored, Frontier frontier) {
+    /// @param replaced see [VersionEngine#write(EngineBatch, Map)]
+    SectionWriter(StorageEngine stored, Frontier frontier, Map<ByteSlice, ByteSlice> replaced) {
+        this.replaced = replaced;
         this.stored = stored;
         this.frontier = frontier;
     }
@@ -108,7 +112,8 @@ final class SectionWriter {
     private void place(ByteSlice key, ByteSlice versionKey, ByteSlice record) {
         Timestamp commit = VersionKey.timestamp(versionKey);
         ByteSlice sectionKey = NewestSection.key(key);
-        ByteSlice before = entry(sectionKey);
+        ByteSlice told = entries.containsKey(sectionKey) ? null : replaced.get(versionKey);
+        ByteSlice before = told == null ? entry(sectionKey) : told.isEmpty() ? null : told;
         int order = before == null ? 1 : commit.compareTo(NewestSection.commit(before));
         // After a crash, older entries are replayed below the files that were ingested.
         if (order < 0 || WriteRecord.isDeletion(record)) {
@@ -127,7 +132,9 @@ final class SectionWriter {
 
     private void moveToHistory(ByteSlice key, ByteSlice entry, boolean isOfBatch) {
         ByteSlice versionKey = VersionKey.encode(key, NewestSection.commit(entry));
-        if (isOfBatch) {
+        movedBytes += entry.length();
+        // Right after the copy of a DELETE, the memtable inserts it without a search.
+        if (isOfBatch || (movedBytes < COPIED_BYTES_MAX && frontier.covers(key))) {
             batch.put(Family.WRITE, versionKey, NewestSection.record(entry));
         } else if (frontier.covers(key)
                 || !prevailsInHistory(versionKey, NewestSection.record(entry))) {

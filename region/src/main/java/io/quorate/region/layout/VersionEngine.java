@@ -12,6 +12,7 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -83,7 +84,7 @@ public final class VersionEngine implements StorageEngine {
                 if (openLoads.get() > 0 || epoch.get() != epochBefore) {
                     return -1;
                 }
-                SectionWriter writer = new SectionWriter(stored, frontier);
+                SectionWriter writer = new SectionWriter(stored, frontier, Map.of());
                 long bytes = step.promote(now, meanwhile, writer);
                 moveFrontier(step.end(), writer);
                 return bytes;
@@ -102,7 +103,7 @@ public final class VersionEngine implements StorageEngine {
         exclusively(() -> {
             epoch.incrementAndGet();
             if (frontier.covers(keys.start())) {
-                moveFrontier(keys.start(), new SectionWriter(stored, frontier));
+                moveFrontier(keys.start(), new SectionWriter(stored, frontier, Map.of()));
             }
             if (usesSections()) {
                 // The file is durable at once.
@@ -132,6 +133,14 @@ public final class VersionEngine implements StorageEngine {
 
     @Override
     public void write(EngineBatch batch) {
+        write(batch, Map.of());
+    }
+
+    /// As [#write(EngineBatch)], without reading the versions that the caller knows.
+    ///
+    /// @param replaced by the version keys of some changes: the [entry][NewestSection] that each follows, or no bytes if the key
+    ///     had no row
+    public void write(EngineBatch batch, Map<ByteSlice, ByteSlice> replaced) {
         boolean hasRecords = false;
         boolean deletesRecords = false;
         for (EngineBatch.Write write : batch.writes()) {
@@ -141,16 +150,16 @@ public final class VersionEngine implements StorageEngine {
             }
         }
         if (deletesRecords) {
-            exclusively(() -> translate(batch));
+            exclusively(() -> translate(batch, replaced));
         } else if (hasRecords) {
-            shared(() -> translate(batch));
+            shared(() -> translate(batch, replaced));
         } else {
             stored.write(batch);
         }
     }
 
-    private void translate(EngineBatch batch) {
-        SectionWriter writer = new SectionWriter(stored, frontier);
+    private void translate(EngineBatch batch, Map<ByteSlice, ByteSlice> replaced) {
+        SectionWriter writer = new SectionWriter(stored, frontier, replaced);
         Queue<ByteSlice> watcher = written;
         for (EngineBatch.Write write : batch.writes()) {
             writer.add(write);

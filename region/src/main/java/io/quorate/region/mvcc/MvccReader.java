@@ -3,6 +3,7 @@ package io.quorate.region.mvcc;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
@@ -11,6 +12,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.format.FamilyRanges;
 import io.quorate.region.format.LockRecord;
+import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.Version;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
@@ -20,8 +22,10 @@ import io.quorate.region.layout.VersionSnapshot;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads single keys of a region from one snapshot. Close it before the snapshot. Not safe for several threads.
@@ -38,6 +42,10 @@ public final class MvccReader implements AutoCloseable {
     private final @Nullable HeldLocks held;
 
     private Map<ByteSlice, KeyHead> heads = Map.of();
+
+    /// The keys of a long command that were found to have no change.
+    private Set<ByteSlice> absent = Set.of();
+
     private CachedRows.@Nullable Reader headCache;
     private @Nullable RecordTimes times;
 
@@ -113,6 +121,11 @@ public final class MvccReader implements AutoCloseable {
             head = new KeyHead(storedLocks(key), change, null);
             headCache.keep(key, head.encode());
             heads.put(key, head);
+        } else if (change == null && held != null) {
+            if (absent.isEmpty()) {
+                absent = new HashSet<>();
+            }
+            absent.add(key);
         }
         return change;
     }
@@ -208,6 +221,46 @@ public final class MvccReader implements AutoCloseable {
         return newest != null && NewestSection.commit(newest).isAfter(at)
                 ? records.olderChangeAt(key, at)
                 : newest;
+    }
+
+    /// The versions that a command's changes replace, for its log entry: replicas then need not read them. The keys must stay
+    /// latched until it is applied. Rows with long values are left out, since stores differ in where they keep those.
+    ///
+    /// @return as [io.quorate.region.layout.VersionEngine#write(EngineBatch, Map)] takes it
+    public Map<ByteSlice, ByteSlice> replacedBy(EngineBatch batch) {
+        if (batch.isEmpty() || !usesSections()) {
+            return Map.of();
+        }
+        Map<ByteSlice, ByteSlice> replaced = HashMap.newHashMap(batch.writes().size());
+        for (EngineBatch.Write write : batch.writes()) {
+            ByteSlice record = write.value();
+            if (write.family() == Family.WRITE && record != null && WriteRecord.isChange(record)) {
+                Cancellation.step();
+                ByteSlice before = shortPredecessor(write.key());
+                if (before != null) {
+                    replaced.put(write.key(), before);
+                }
+            }
+        }
+        return replaced;
+    }
+
+    private @Nullable ByteSlice shortPredecessor(ByteSlice versionKey) {
+        ByteSlice key = VersionKey.userKey(versionKey);
+        KeyHead head = heads.get(key);
+        ByteSlice entry =
+                head != null
+                        ? head.change()
+                        : absent.contains(key) ? null : records.changeAt(key, Timestamp.MAX);
+        if (entry != null
+                && !NewestSection.commit(entry).isBefore(VersionKey.timestamp(versionKey))) {
+            return null;
+        }
+        if (entry == null || WriteRecord.isDeletion(NewestSection.record(entry))) {
+            return ByteSlice.EMPTY;
+        }
+        ByteSlice value = NewestSection.inlineValue(entry);
+        return value != null && ShortValue.fits(value) ? entry : null;
     }
 
     /// Whether files of new records are to be built for the newest section.

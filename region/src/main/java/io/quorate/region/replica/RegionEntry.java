@@ -14,7 +14,9 @@ import io.quorate.region.command.VersionFiles;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What a region's log holds. Every entry names the epoch it was made for: applied at another one it
@@ -33,6 +35,9 @@ sealed interface RegionEntry {
     int CHECKSUM = 10;
     int INGEST_NEWEST = 11;
 
+    /// In the tag of a write: the version that it replaces follows.
+    int HAS_REPLACED = 8;
+
     /// Room for the version, type, epoch and timestamps.
     int HEADER_BYTES = 48;
 
@@ -43,7 +48,12 @@ sealed interface RegionEntry {
     /// @param opensFor when the transaction started that locks or writes something by this; applied
     ///     when the region's safe point has passed that, it does nothing. Null if it only ends
     ///     something
-    record Write(RegionEpoch epoch, @Nullable Timestamp opensFor, EngineBatch writes)
+    /// @param replaced see [io.quorate.region.mvcc.MvccReader#replacedBy]; empty before cluster version 4
+    record Write(
+            RegionEpoch epoch,
+            @Nullable Timestamp opensFor,
+            EngineBatch writes,
+            Map<ByteSlice, ByteSlice> replaced)
             implements RegionEntry {}
 
     /// Adds the files of a bulk load, or of a phase of a large commit.
@@ -81,7 +91,7 @@ sealed interface RegionEntry {
                 if (start != null) {
                     out.putLong(start.value());
                 }
-                putWrites(out, write.writes);
+                putWrites(out, write);
             }
             case Ingest ingest -> {
                 KeyRange keys = ingest.files.sectionKeys();
@@ -138,6 +148,9 @@ sealed interface RegionEntry {
     private int payloadBytes() {
         long bytes = 0;
         if (this instanceof Write write) {
+            for (ByteSlice entry : write.replaced.values()) {
+                bytes += ByteWriter.sizeOf(entry);
+            }
             for (EngineBatch.Write each : write.writes.writes()) {
                 ByteSlice value = each.value();
                 bytes +=
@@ -179,9 +192,8 @@ sealed interface RegionEntry {
         RegionEpoch epoch = new RegionEpoch(in.getVarLong(), in.getVarLong());
         RegionEntry entry =
                 switch (type) {
-                    case WRITE -> new Write(epoch, null, getWrites(in));
-                    case OPENING_WRITE ->
-                            new Write(epoch, new Timestamp(in.getLong()), getWrites(in));
+                    case WRITE -> getWrite(epoch, null, in);
+                    case OPENING_WRITE -> getWrite(epoch, new Timestamp(in.getLong()), in);
                     case INGEST, INGEST_WITH_LOCKS, INGEST_NEWEST -> getIngest(epoch, type, in);
                     case SPLIT, AUTOMATIC_SPLIT -> getSplit(epoch, type == SPLIT, in);
                     case MERGE -> new Merge(epoch, Codecs.of(MergeStep.class).read(in));
@@ -200,32 +212,45 @@ sealed interface RegionEntry {
         out.putVarLong(epoch.confVersion());
     }
 
-    private static void putWrites(ByteWriter out, EngineBatch batch) {
+    private static void putWrites(ByteWriter out, Write entry) {
+        EngineBatch batch = entry.writes;
         out.putVarInt(batch.writes().size());
         for (EngineBatch.Write write : batch.writes()) {
             ByteSlice value = write.value();
-            out.putByte(familyNumber(write.family()) << 1 | (value == null ? 0 : 1));
+            ByteSlice replaced =
+                    write.family() == Family.WRITE ? entry.replaced.get(write.key()) : null;
+            out.putByte(
+                    (replaced == null ? 0 : HAS_REPLACED)
+                            | familyNumber(write.family()) << 1
+                            | (value == null ? 0 : 1));
             out.putBytes(write.key());
             if (value != null) {
                 out.putBytes(value);
             }
+            if (replaced != null) {
+                out.putBytes(replaced);
+            }
         }
     }
 
-    private static EngineBatch getWrites(ByteReader in) {
+    private static Write getWrite(RegionEpoch epoch, @Nullable Timestamp opensFor, ByteReader in) {
+        Map<ByteSlice, ByteSlice> replaced = new HashMap<>();
         EngineBatch batch = new EngineBatch();
         int count = in.getCount();
         for (int i = 0; i < count; i++) {
             int tag = in.getByte();
-            Family family = family(tag >>> 1);
+            Family family = family((tag & ~HAS_REPLACED) >>> 1);
             ByteSlice key = in.getBytes();
             if ((tag & 1) == 0) {
                 batch.delete(family, key);
             } else {
                 batch.put(family, key, in.getBytes());
             }
+            if ((tag & HAS_REPLACED) != 0) {
+                replaced.put(key, in.getBytes());
+            }
         }
-        return batch;
+        return new Write(epoch, opensFor, batch, replaced);
     }
 
     private static Ingest getIngest(RegionEpoch epoch, int type, ByteReader in) {

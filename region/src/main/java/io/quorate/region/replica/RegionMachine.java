@@ -36,6 +36,7 @@ import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -519,7 +520,7 @@ final class RegionMachine implements StateMachine {
         changes.addKeysOf(batch.writes, batch.applied.index());
         cache.beginWrite(() -> changedKeys(batch.writes));
         cache.dead().beginWrite(batch.writes);
-        engine.write(batch.writes);
+        engine.write(batch.writes, batch.replaced);
         cache.dead().endWrite();
         cache.endWrite(() -> HeadUpdates.of(batch.writes));
         if (batch.movesRows) {
@@ -584,6 +585,7 @@ final class RegionMachine implements StateMachine {
     /// Entries on their way into the engine.
     private final class Batch {
         private final EngineBatch writes = new EngineBatch();
+        private final Map<ByteSlice, ByteSlice> replaced = new HashMap<>();
         private final List<ByteSlice> removedLocks = new ArrayList<>();
         private final List<RegionDescriptor> newRegions = new ArrayList<>();
         private RegionDescriptor descriptor = RegionMachine.this.descriptor;
@@ -722,6 +724,7 @@ final class RegionMachine implements StateMachine {
             if (opensFor != null && opensFor.isBefore(retention.safePoint())) {
                 return new ApplyResult.TooOld(retention.safePoint());
             }
+            replaced.putAll(write.replaced());
             long records = 0;
             Timestamp newest = applied.newest();
             for (EngineBatch.Write one : write.writes().writes()) {

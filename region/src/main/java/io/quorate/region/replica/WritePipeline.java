@@ -38,6 +38,7 @@ import io.quorate.region.replica.concurrency.LockWaiters;
 import io.quorate.region.replica.concurrency.ReadGuard;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -200,7 +201,10 @@ final class WritePipeline {
     }
 
     /// What a command wants.
-    private record Judged(WriteCommand command, WriteCommand.Outcome outcome) {}
+    private record Judged(
+            WriteCommand command,
+            WriteCommand.Outcome outcome,
+            Map<ByteSlice, ByteSlice> replaced) {}
 
     /// One run of a command from its latches to its answer.
     private final class Attempt {
@@ -340,7 +344,7 @@ final class WritePipeline {
             // The safe point may rise until the entry is applied, which looks again.
             RegionReply.Answer refusal = ready.refusalAt(machine.retention().safePoint());
             if (refusal != null) {
-                return new Judged(ready, WriteCommand.Outcome.unchanged(refusal));
+                return new Judged(ready, WriteCommand.Outcome.unchanged(refusal), Map.of());
             }
             CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
@@ -362,8 +366,12 @@ final class WritePipeline {
                     }
                 }
 
+                WriteCommand.Outcome logged =
+                        ready.mayUseFiles() ? withFiles(outcome, reader) : outcome;
                 return new Judged(
-                        ready, ready.mayUseFiles() ? withFiles(outcome, reader) : outcome);
+                        ready,
+                        logged,
+                        ready.latchesAllKeys() ? reader.replacedBy(logged.writes()) : Map.of());
             }
         }
 
@@ -391,7 +399,10 @@ final class WritePipeline {
             RegionEntry entry =
                     files == null
                             ? new RegionEntry.Write(
-                                    header.epoch(), opensFor, judged.outcome().writes())
+                                    header.epoch(),
+                                    opensFor,
+                                    judged.outcome().writes(),
+                                    judged.replaced())
                             : new RegionEntry.Ingest(header.epoch(), opensFor, files);
             ByteSlice bytes = entry.encode();
             if (bytes.length() > ENTRY_BYTES_MAX) {

@@ -39,6 +39,7 @@ import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -134,6 +135,33 @@ class StorageBudgetsTest {
                             .count();
 
             assertThat(withBlocks).isLessThanOrEqualTo(50);
+        }
+    }
+
+    @Test
+    void aReplicaAppliesInsertsAndChangesOfShortRowsWithoutReading() {
+        try (Table table = new Table("applied", true)) {
+            table.write(IntStream.range(0, 100).map(i -> 2 * i), 100, Origin.ONE_PHASE);
+            table.compact();
+            List<Mutation> puts =
+                    IntStream.range(0, 100)
+                            .mapToObj(i ->
+                                    new Mutation(
+                                            LockKind.PUT,
+                                            key(i),
+                                            key(i),
+                                            false,
+                                            false,
+                                            table.now()))
+                            .toList();
+            try (EngineSnapshot before = table.engine.snapshot();
+                    MvccReader leader = new MvccReader(before, KeyRange.ALL)) {
+                EngineBatch writes = table.evaluate(table.prewrite(puts, true), before).writes();
+                Map<ByteSlice, ByteSlice> replaced = leader.replacedBy(writes);
+
+                assertThat(table.count(_ -> table.engine.write(writes, replaced)).operations())
+                        .isZero();
+            }
         }
     }
 

@@ -252,7 +252,12 @@ class VersionEngineTest {
                         logged(record).encode());
             }
             apply(() -> engine.write(prewrite));
-            apply(() -> engine.write(commit));
+            try (VersionSnapshot now = engine.snapshot();
+                    MvccReader leader = new MvccReader(now, KeyRange.ALL)) {
+                Map<ByteSlice, ByteSlice> replaced =
+                        random.nextBoolean() ? leader.replacedBy(commit) : Map.of();
+                apply(() -> engine.write(commit, replaced));
+            }
         }
 
         WriteRecord add(ByteSlice key, Kind kind, int bytes) {

@@ -9,6 +9,7 @@ import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.tso.api.Timestamp;
 import java.lang.management.ManagementFactory;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RegionEntryTest {
@@ -19,7 +20,8 @@ class RegionEntryTest {
             batch.put(Family.WRITE, ByteSlice.utf8("key " + i), ByteSlice.wrap(new byte[i]));
             batch.delete(Family.LOCK, ByteSlice.utf8("key " + i));
         }
-        RegionEntry entry = new RegionEntry.Write(new RegionEpoch(1, 1), new Timestamp(2), batch);
+        RegionEntry entry =
+                new RegionEntry.Write(new RegionEpoch(1, 1), new Timestamp(2), batch, Map.of());
         ByteSlice bytes = entry.encode();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
