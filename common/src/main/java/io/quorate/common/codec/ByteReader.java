@@ -15,6 +15,11 @@ public final class ByteReader {
         return position;
     }
 
+    /// The bytes that were read since an earlier [#position].
+    public ByteSlice since(int start) {
+        return source.slice(start, position);
+    }
+
     public int remaining() {
         return source.length() - position;
     }

@@ -41,6 +41,38 @@ public final class JsonBytes {
         return JsonCursor.whole(in.getRaw(in.remaining()).toByteArray());
     }
 
+    /// As [#read], for a document that has no length and that other bytes may follow.
+    public static Json readNext(ByteReader in) {
+        int start = in.position();
+        in.skip(1);
+        skip(in, 0);
+        return read(new ByteReader(in.since(start)));
+    }
+
+    private static void skip(ByteReader in, int depth) {
+        if (depth > JsonReader.DEPTH_MAX) {
+            throw new CorruptBytes("a jsonb nested too deep");
+        }
+        int tag = in.getByte();
+        switch (tag) {
+            case NULL, FALSE, TRUE -> {}
+            case NUMBER -> {
+                in.getVarInt();
+                in.skip(in.getCount());
+            }
+            case TEXT -> in.skip(in.getCount());
+            case ARRAY, OBJECT -> {
+                for (int left = in.getCount(); left > 0; left--) {
+                    if (tag == OBJECT) {
+                        in.skip(in.getCount());
+                    }
+                    skip(in, depth + 1);
+                }
+            }
+            default -> throw new CorruptBytes("a jsonb with the tag " + tag);
+        }
+    }
+
     private static void put(Json json, ByteWriter out) {
         byte[] stored = undecoded(json);
         if (stored != null) {

@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.json.Json;
+import io.quorate.sql.json.JsonBytes;
 import io.quorate.sql.json.path.JsonPath;
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.SqlArray;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// of its input: a tag, then the value as [ValueEncoding] has it, after its length where that varies.
 ///
 /// Types inside of arrays and records are numbers in a list that stays in memory: the bytes are read by
-/// the codec that wrote them, and by no other.
+/// the codec that wrote them, and by no other. Values without such types are also a wire format: [ShuffleOutput] sends them to
+/// other nodes, which may run an earlier release.
 final class RowCodec {
     /// Of tags and values.
     static final int VERSION = 1;
@@ -90,7 +92,10 @@ final class RowCodec {
                 out.putByte(BYTES);
                 out.putBytes(bytes);
             }
-            case Json _ -> stored(JSON, SqlType.JSONB, value, out);
+            case Json json -> {
+                out.putByte(JSON);
+                JsonBytes.write(json, out);
+            }
             case JsonPath path -> {
                 out.putByte(PATH);
                 out.putString(path.toString());
@@ -130,7 +135,7 @@ final class RowCodec {
             case TIMETZ -> ValueEncoding.decode(SqlType.TIMETZ, in.getBytes());
             // A copy, or the value would keep its whole block in memory.
             case BYTES -> ByteSlice.wrap(in.getBytes().toByteArray());
-            case JSON -> ValueEncoding.decode(SqlType.JSONB, in.getBytes());
+            case JSON -> JsonBytes.readNext(in);
             case PATH -> JsonPath.parseStored(in.getString());
             case ARRAY -> getArray(in);
             case RECORD -> getRecord(in);

@@ -2,6 +2,7 @@ package io.quorate.sql.exec.spill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.type.SessionFormat;
@@ -62,6 +63,20 @@ class RowCodecTest {
             assertThat(back[VALUES.size()]).isNull();
         }
         in.expectEnd();
+    }
+
+    /// Stages exchange these bytes with nodes of earlier releases.
+    @Test
+    void jsonbHasTheReleasedFormat() {
+        ByteSlice released =
+                ByteSlice.of(2, 11, 1, 6, 1, 1, 'a', 5, 3, 3, 0, 1, 7, 4, 1, 'b', 0, 2);
+        Object[] row = {
+            TypeText.decode(SqlType.JSONB, "{\"a\": [7, \"b\", null]}", SessionFormat.DEFAULT), true
+        };
+        ByteWriter out = new ByteWriter();
+        new RowCodec().write(row, out);
+        assertThat(out.toSlice()).isEqualTo(released);
+        assertThat(new RowCodec().read(new ByteReader(released))).isEqualTo(row);
     }
 
     private static SqlType type(List<String> value) {
