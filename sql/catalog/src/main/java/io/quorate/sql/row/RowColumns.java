@@ -131,7 +131,12 @@ public final class RowColumns {
                 if (target < 0) {
                     in.skip(length);
                 } else {
+                    int end = in.position() + length;
                     setValue(columns[target], row, value, in, length);
+                    if (in.position() != end) {
+                        throw new CorruptBytes(
+                                "a value of column " + columnId + " has the wrong length");
+                    }
                 }
             }
             if (target >= 0) {

@@ -56,11 +56,18 @@ record CachedColumns(
             }
         }
         RowColumns decoder = new RowColumns(lackingKeyTypes, lacking, rows);
-        for (int row = 0; row < rows; row++) {
-            decoder.set(row, keys[row], values[row]);
-        }
-        for (int i = 0; i < lacking.size(); i++) {
-            all.put(lacking.get(i), PackedColumn.of(decoder.columns()[i], rows));
+        try {
+            for (int row = 0; row < rows; row++) {
+                decoder.set(row, keys[row], values[row]);
+            }
+            for (int i = 0; i < lacking.size(); i++) {
+                all.put(lacking.get(i), PackedColumn.of(decoder.columns()[i], rows));
+            }
+        } catch (RuntimeException _) {
+            // A column id can change its type, as after ADD COLUMN is rolled back. This scan reads
+            // none
+            // of these columns, and a scan that does read one reports any real damage.
+            return this;
         }
         return of(rows, keyTypes.size() < lackingKeyTypes.size() ? lackingKeyTypes : keyTypes, all);
     }
