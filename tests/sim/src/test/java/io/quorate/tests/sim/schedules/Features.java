@@ -33,7 +33,11 @@ final class Features {
                     new Feature(0.2, Features::sequences),
                     new Feature(0.35, Features::tableChanges),
                     new Feature(0.15, Features::tableCopies),
-                    new Feature(0.5, Features::splits));
+                    new Feature(0.5, Features::splits),
+                    new Feature(0.5, Features::wideRows),
+                    new Feature(0.4, Features::lists),
+                    new Feature(0.4, Features::pages),
+                    new Feature(0.4, Features::tableFunction));
 
     private Features() {}
 
@@ -409,6 +413,73 @@ final class Features {
         g.change(
                 "CREATE TABLE batch AS SELECT id, n FROM {relation} WHERE {where} FOR UPDATE",
                 "DROP TABLE batch");
+    }
+
+    /// Rows of about 1 KiB and 10 KiB, which updates move from one size to another.
+    private static void wideRows(Grammar g) {
+        for (String table : g.tables) {
+            g.define(
+                    "ALTER TABLE %s ADD pad text DEFAULT repeat('x', %s)"
+                            .formatted(table, g.oneOf("1000", "10000")));
+        }
+        g.rule("width", "1", "1000", "10000");
+        g.rule(
+                "query",
+                "SELECT id, n, md5(pad) FROM {table} WHERE id = {key}",
+                "SELECT sum(length(pad)) FROM {table}");
+        g.rule(
+                "write",
+                "UPDATE {table} SET {set}, pad = repeat('{key}', {width}) WHERE {where}{returning}",
+                "SELECT id, n, md5(pad) FROM {table} WHERE {where} FOR {strength}");
+    }
+
+    /// IN lists of varying length, on the key and on columns that may have an index.
+    private static void lists(Grammar g) {
+        g.rule(
+                "list",
+                "{key}",
+                "{key}, {key}, {key}",
+                "{key}, NULL, 7, {key}, 5",
+                "9, 8, 7, 6, 5, {new}, {old}, 0, {key}");
+        g.rule("where", "id IN ({list})", "id IN ({list}) AND {filter}");
+        g.rule(
+                "query",
+                "SELECT id, n FROM {relation} WHERE u IN ({list})",
+                "SELECT id, u FROM {relation} WHERE n IN (100, 200, {list})");
+    }
+
+    /// OFFSET pages. A locking clause also locks the rows that are skipped.
+    private static void pages(Grammar g) {
+        g.rule("page", "LIMIT 1 OFFSET 1", "LIMIT 2 OFFSET 1", "OFFSET 2");
+        g.rule(
+                "query",
+                "SELECT id, n FROM {relation} ORDER BY id DESC {page}",
+                "SELECT id, u FROM {relation} WHERE n > 0 ORDER BY n, id {page}",
+                "SELECT t.id, p.n FROM t LEFT JOIN p ON p.id = t.r ORDER BY t.id {page}");
+        g.rule("write", "SELECT id, n FROM {relation} ORDER BY id {page} FOR {strength}");
+    }
+
+    /// A table function that the planner inlines.
+    private static void tableFunction(Grammar g) {
+        String function =
+                "CREATE OR REPLACE FUNCTION rows_from(k int) RETURNS TABLE (id int, r int, u int, n int) LANGUAGE sql STABLE AS 'SELECT id, r, u, n FROM %s WHERE id %s k'";
+        String table = g.anyTable();
+        String first = function.formatted(table, ">=");
+        g.define(first);
+        if (g.chance(0.3)) {
+            g.change(function.formatted(table, "<="), first);
+        }
+        g.rule("query", "SELECT id, n FROM rows_from({key}) WHERE {filter}");
+
+        // These write the table that they read: reading alone would not wait for a schema change.
+        g.rule(
+                "write",
+                "INSERT INTO "
+                        + table
+                        + " SELECT {new}, r, NULL, n FROM rows_from({key}) WHERE id = {old}",
+                "UPDATE "
+                        + table
+                        + " SET n = n + (SELECT count(*) FROM rows_from({key})) WHERE id = {key}{returning}");
     }
 
     private static void splits(Grammar g) {
