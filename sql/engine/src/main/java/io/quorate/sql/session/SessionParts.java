@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.notify.SessionChannels;
+import io.quorate.sql.plan.explain.CallerMeter;
 import io.quorate.sql.session.body.SessionBodies;
 import io.quorate.sql.session.forward.RowStatements;
 import io.quorate.sql.session.portal.Cursors;
@@ -118,6 +119,7 @@ final class SessionParts implements AutoCloseable {
         functions =
                 new SessionFunctions(
                         services.env(),
+                        new CallerMeter(),
                         session,
                         new SessionSequences(services.sequences(), session),
                         new SessionSignals(services.env(), services.sessions(), session),

@@ -153,6 +153,16 @@ class KeysReadTest {
                 .contains("\"Keys Read\": 1,");
     }
 
+    @Test
+    void readsInsideFunctionsAreCounted() throws SQLException {
+        execute(
+                indexed,
+                "CREATE FUNCTION padded() RETURNS bigint LANGUAGE sql AS 'SELECT count(pad) FROM ev'",
+                "CREATE FUNCTION twice() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN padded() + (SELECT count(pad) FROM ev); END'");
+        assertThat(keysRead("SELECT padded()")).isBetween(3000L, 3010L);
+        assertThat(keysRead("SELECT twice()")).isBetween(6000L, 6020L);
+    }
+
     @TestFactory
     Stream<DynamicTest> statementsReadWhatTheyNeed() throws IOException {
         return statements("access-paths.txt", rows -> 2 * rows + 64);

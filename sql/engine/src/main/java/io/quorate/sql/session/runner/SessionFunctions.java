@@ -4,6 +4,7 @@ import io.quorate.common.env.Env;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.lock.ClusterLocks;
+import io.quorate.sql.plan.explain.CallerMeter;
 import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.routine.SessionTriggers;
 import io.quorate.sql.session.state.SessionScope;
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
 /// @param systemViews gives what those see, for a statement's schema
 public record SessionFunctions(
         Env env,
+        CallerMeter callerMeter,
         SessionScope session,
         SessionSequences sequences,
         SessionSignals signals,

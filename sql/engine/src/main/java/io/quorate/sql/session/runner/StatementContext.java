@@ -38,6 +38,9 @@ public final class StatementContext implements AutoCloseable {
     /// Null unless its plan writes.
     private @Nullable RunLocks runLocks;
 
+    /// Null unless EXPLAIN ANALYZE measures this statement or one around it.
+    private @Nullable Meter keyMeter;
+
     private boolean hidesNestedWrites;
     private boolean firesTriggers = true;
     private @Nullable Notice lastNotice;
@@ -51,6 +54,7 @@ public final class StatementContext implements AutoCloseable {
         this.functions = functions;
         this.workspaces = workspaces;
         this.parent = parent;
+        this.keyMeter = parent == null ? functions.callerMeter().get() : parent.keyMeter;
         this.schema = schema;
         this.transaction = transaction;
     }
@@ -94,6 +98,9 @@ public final class StatementContext implements AutoCloseable {
             @Nullable DeferredChecks deferred,
             @Nullable Meter meter,
             @Nullable Stages stages) {
+        if (meter != null) {
+            keyMeter = meter;
+        }
         return new ExecutionContext(
                 transaction(),
                 parameters,
@@ -103,6 +110,7 @@ public final class StatementContext implements AutoCloseable {
                 workspace(),
                 deferred,
                 meter,
+                keyMeter,
                 stages,
                 onDemandLocks(),
                 functions.session().transactions().captured(),
@@ -168,7 +176,9 @@ public final class StatementContext implements AutoCloseable {
                         .transactions()
                         .guard()
                         .enterRoutine(sharesView ? schema.catalog() : null);
+        Runnable restoreMeter = functions.callerMeter().enter(keyMeter);
         return () -> {
+            restoreMeter.run();
             leave.run();
             resume.run();
         };

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param workspace where rows are held; whoever made it closes it after the run
 /// @param deferred takes the checks of deferred constraints; null where all is checked by the statement
 /// @param meter measures the run, if anyone asked for that
+/// @param keyMeter counts the keys of pushed-down scans: `meter`, or that of a statement that this one runs inside
 /// @param stages has parts of the plan carried out by several nodes; null where all is done here
 /// @param captured takes the changes of published tables; null where there is no session
 /// @param clusterVersion the active one, which limits what is sent to other nodes
@@ -35,6 +36,7 @@ public record ExecutionContext(
         Workspace workspace,
         @Nullable DeferredChecks deferred,
         @Nullable Meter meter,
+        @Nullable Meter keyMeter,
         @Nullable Stages stages,
         OnDemandLocks onDemandLocks,
         @Nullable CapturedChanges captured,
@@ -62,6 +64,7 @@ public record ExecutionContext(
                 null,
                 null,
                 null,
+                null,
                 OnDemandLocks.NONE,
                 null,
                 VersionRange.SUPPORTED.oldest());
@@ -86,6 +89,7 @@ public record ExecutionContext(
                 deferred,
                 null,
                 null,
+                null,
                 OnDemandLocks.NONE,
                 null,
                 VersionRange.SUPPORTED.oldest());
@@ -101,6 +105,7 @@ public record ExecutionContext(
                 workspace,
                 null,
                 meter,
+                keyMeter,
                 stages,
                 onDemandLocks,
                 captured,
@@ -117,6 +122,7 @@ public record ExecutionContext(
                 workspace,
                 deferred,
                 meter,
+                keyMeter,
                 stages,
                 onDemandLocks,
                 captured,

@@ -92,7 +92,7 @@ public final class Gathering implements AutoCloseable {
             fragment = fragment.withLimit(limit + offset < 0 ? Long.MAX_VALUE : limit + offset);
         }
         ByteSlice code = FragmentCodec.write(fragment.withKeyFilters(keyFilters.filters()));
-        if (frame.context().meter() != null) {
+        if (frame.context().keyMeter() != null) {
             code = FragmentPrograms.counting(code);
         }
         ProgramCursor pieces =
@@ -148,10 +148,13 @@ public final class Gathering implements AutoCloseable {
     @Override
     public void close() {
         pieces.close();
+        Meter keyMeter = frame.context().keyMeter();
+        if (keyMeter != null) {
+            keyMeter.addKeysRead(keysRead);
+        }
         Meter meter = frame.context().meter();
         if (meter != null) {
             meter.gathered(node, rowsRead, rowsGiven, pieces.effort());
-            meter.addKeysRead(keysRead);
             meter.restricted(node, keyFilters.columns());
         }
     }
