@@ -12,7 +12,6 @@ import io.quorate.sql.plan.Pushdown;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeKind;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -203,9 +202,13 @@ public final class Distribution {
         return table.table().columns().stream().allMatch(column -> isPortable(column.type()));
     }
 
-    /// Values between stages say what they are, but not of what.
+    /// Whether stages can exchange values of a type. Their rows carry no types, which some values need to be decoded.
     public static boolean isPortable(SqlType type) {
-        return Pushdown.isPortable(type) && type.kind() != TypeKind.ARRAY;
+        return Pushdown.isPortable(type)
+                && switch (type.kind()) {
+                    case ARRAY, VECTOR, CUSTOM, RANGE, MULTIRANGE -> false;
+                    default -> true;
+                };
     }
 
     private static boolean arePortable(List<Scalar> all) {
