@@ -1,9 +1,9 @@
 package io.quorate.common.env.scheduler;
 
-import java.io.BufferedReader;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.function.LongSupplier;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +17,8 @@ final class Parallelism {
     /// A machine that is busy only because of the last carrier is idle without it, so narrowing is tried seldom.
     private static final int SATURATED_SAMPLES = 20;
 
-    private static final Path STAT = Path.of("/proc/stat");
+    private static final String STAT = "/proc/stat";
+    private static final int STAT_BYTES = 160;
     private static final long NANOS_PER_JIFFY = 10_000_000;
 
     private final int processors;
@@ -73,9 +74,11 @@ final class Parallelism {
 
     /// Linux only. The first line is `cpu user nice system idle iowait ...`.
     private static long readIdleNanos() {
-        try (BufferedReader stat = Files.newBufferedReader(STAT)) {
-            String[] fields = String.valueOf(stat.readLine()).split(" +", -1);
-            return (Long.parseLong(fields[4]) + Long.parseLong(fields[5])) * NANOS_PER_JIFFY;
+        try (InputStream stat = new FileInputStream(STAT)) {
+            byte[] start = new byte[STAT_BYTES];
+            String line = new String(start, 0, stat.read(start), StandardCharsets.ISO_8859_1);
+            String[] fields = line.substring("cpu".length()).trim().split(" ", 6);
+            return (Long.parseLong(fields[3]) + Long.parseLong(fields[4])) * NANOS_PER_JIFFY;
         } catch (IOException | NumberFormatException | IndexOutOfBoundsException unknown) {
             LoggerFactory.getLogger(Parallelism.class)
                     .debug("idle time unknown, assuming idle processors", unknown);

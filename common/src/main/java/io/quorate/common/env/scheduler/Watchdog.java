@@ -125,9 +125,12 @@ final class Watchdog {
         long now = System.nanoTime();
         long tickNanos = parallelism.width() > 1 ? TICK_NANOS : SATURATED_TICK_NANOS;
         long sleepNanos = ringAlarms(now);
-        if (carriers.check(now, tickNanos) || wasBusy) {
+        boolean isBusy = carriers.check(now, tickNanos);
+        if (isBusy || wasBusy) {
             parallelism.adjust(now);
-            LockSupport.parkNanos(tickNanos);
+            // Carriers that mostly wait for messages, as a follower's do, are checked less often.
+            LockSupport.parkNanos(
+                    isBusy ? tickNanos : Math.clamp(sleepNanos, tickNanos, SATURATED_TICK_NANOS));
             return;
         }
         isIdle = true;
