@@ -871,7 +871,8 @@ public final class Replica implements Comparable<Replica> {
             promises.add(proposer.take(entry, leader));
             ownTerm |= entry.term() == leadingTerm;
         }
-        boolean more = committed.getLast().index() < raft.commitIndex();
+        // Entries that only wait for the local disk follow without the applier's report.
+        boolean more = committed.getLast().index() < raft.commitIndex() && raft.isApplyPaused();
         Applier.Work.Apply work = new Applier.Work.Apply(this, entries, promises, more || changed);
         handle.applying(committed.getLast().index());
         if (ownTerm || work.awaited()) {

@@ -278,6 +278,11 @@ public final class Raft {
         return replica.log.commit();
     }
 
+    /// Whether no more committed entries are handed out until some are reported as applied.
+    public boolean isApplyPaused() {
+        return replica.log.isApplyPaused();
+    }
+
     public long appliedIndex() {
         return replica.log.applied();
     }

@@ -290,6 +290,10 @@ final class ReplicaLog {
         }
     }
 
+    boolean isApplyPaused() {
+        return applying.isPaused();
+    }
+
     /// Whether committed entries are with the driver, not yet applied.
     boolean hasHandedOutToApply() {
         return applied < handedOut;
