@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Flushes the engine when much, or something old, is not durable yet, so that the Raft log before it
 /// may go. A store that nobody writes to flushes nothing, and has the time to tidy up.
+///
+/// A busy store tidies up too once its locks stop changing, as with one-phase commits after a load. Until then each read
+/// searches the tombstones of the load's locks.
 final class FlushLoop implements ReplicaContext.Written {
     private static final long LOOK_NANOS = 1_000_000_000L;
 
@@ -25,6 +28,7 @@ final class FlushLoop implements ReplicaContext.Written {
     private final LongAdder flushes;
     private final Promise<Boolean> stopped = new Promise<>();
     private volatile boolean wanted;
+    private final AtomicLong looksSinceLockChange = new AtomicLong();
     private Tasks.@Nullable Task task;
 
     /// @param afterFlush called after each flush, on the loop's thread
@@ -47,6 +51,11 @@ final class FlushLoop implements ReplicaContext.Written {
         wanted = true;
     }
 
+    @Override
+    public void locksChanged() {
+        looksSinceLockChange.set(0);
+    }
+
     /// On a thread of its own: a flush takes long within RocksDB, and would keep a carrier of virtual threads.
     void start() {
         task = env.tasks().startLoop("region-flush", this::run);
@@ -66,16 +75,19 @@ final class FlushLoop implements ReplicaContext.Written {
         while (stopped.await(env, LOOK_NANOS) == null) {
             long bytes = unflushedBytes.get();
             boolean old = env.clock().nanos() - flushedAt >= options.flushIntervalNanos();
+            boolean hasFlushed = false;
             if (wanted || bytes >= options.flushBytes() || (bytes > 0 && old)) {
                 wanted = false;
                 if (env.tasks().attempt("region-flush", () -> flush(bytes))) {
+                    hasFlushed = true;
                     flushedAt = env.clock().nanos();
                 } else {
                     wanted = true;
                 }
             }
             quietLooks = bytes == 0 ? quietLooks + 1 : 0;
-            if (quietLooks == QUIET_LOOKS) {
+            boolean areLocksQuiet = looksSinceLockChange.incrementAndGet() > QUIET_LOOKS;
+            if (quietLooks == QUIET_LOOKS || (hasFlushed && areLocksQuiet)) {
                 env.tasks().attempt("region-compact", engine::tidy);
             }
         }

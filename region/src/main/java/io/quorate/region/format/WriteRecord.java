@@ -46,6 +46,8 @@ public record WriteRecord(
     private static final int LOCK = 3;
     private static final int ROLLBACK = 4;
 
+    private static final int START_OFFSET = 2;
+
     /// The position of the short value, after version, kind, start and protection.
     private static final int VALUE_OFFSET = 11;
 
@@ -157,6 +159,13 @@ public record WriteRecord(
     /// Whether an encoded record is a PUT whose value is in DEFAULT.
     public static boolean refersToValue(ByteSlice bytes) {
         return isPut(bytes) && bytes.get(VALUE_OFFSET) == 0;
+    }
+
+    /// An upper bound on the start timestamps of the transactions in an encoded record at `at`.
+    public static Timestamp latestStart(ByteSlice bytes, Timestamp at) {
+        return bytes.length() > VALUE_OFFSET && bytes.get(0) == VERSION_PLAIN
+                ? new Timestamp(bytes.getLong(START_OFFSET))
+                : at;
     }
 
     /// Whether an encoded record has sharers.

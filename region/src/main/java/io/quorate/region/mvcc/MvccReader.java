@@ -326,7 +326,7 @@ public final class MvccReader implements AutoCloseable {
 
     /// What the transaction that started at `start` left on the key: its commit or its rollback.
     public @Nullable Version recordOf(ByteSlice key, Timestamp start) {
-        if (bound(key).isBefore(start)) {
+        if (times != null && times.startBound(VersionKey.prefix(key)).isBefore(start)) {
             return null;
         }
         Version own =

@@ -2,9 +2,11 @@ package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
 
 /// For each key of a replica, an upper bound on the timestamps of its commit and rollback records. Most conflict checks
 /// ask for a record of the last milliseconds, and the bound answers them without a search in the engine.
@@ -21,10 +23,11 @@ public final class RecordTimes {
     public static final class Table {
         private static final int SLOTS = 1 << 15;
 
-        private final AtomicLongArray newest = new AtomicLongArray(SLOTS);
+        /// Pairs of the latest record timestamp and the latest start timestamp.
+        private final AtomicLongArray newest = new AtomicLongArray(2 * SLOTS);
 
         private static int slotOf(ByteSlice prefix) {
-            return prefix.hashCode() & (SLOTS - 1);
+            return 2 * (prefix.hashCode() & (SLOTS - 1));
         }
     }
 
@@ -34,15 +37,27 @@ public final class RecordTimes {
 
     /// Reports one record, by its key in the WRITE family.
     public void add(ByteSlice versionKey) {
-        table.newest.accumulateAndGet(
-                Table.slotOf(VersionKey.prefixOf(versionKey)),
-                VersionKey.timestamp(versionKey).value(),
-                Math::max);
+        add(versionKey, null);
+    }
+
+    /// As above, with the encoded record if it is known.
+    public void add(ByteSlice versionKey, @Nullable ByteSlice record) {
+        int slot = Table.slotOf(VersionKey.prefixOf(versionKey));
+        Timestamp at = VersionKey.timestamp(versionKey);
+        Timestamp start = record == null ? at : WriteRecord.latestStart(record, at);
+        table.newest.accumulateAndGet(slot, at.value(), Math::max);
+        table.newest.accumulateAndGet(slot + 1, start.value(), Math::max);
     }
 
     /// Reports records of unknown keys: those of the engine at a start, of a snapshot, a merged region or a file.
     public void addAll(Timestamp newest) {
         floor.accumulateAndGet(newest.value(), Math::max);
+    }
+
+    /// No record of the key with this version prefix is of a transaction that started later. A transaction that waited for a
+    /// row finds commits after its start there, but mostly of older transactions.
+    Timestamp startBound(ByteSlice prefix) {
+        return new Timestamp(Math.max(floor.get(), table.newest.get(Table.slotOf(prefix) + 1)));
     }
 
     /// No record of the key with this version prefix is later.

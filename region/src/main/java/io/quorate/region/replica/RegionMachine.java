@@ -94,6 +94,9 @@ final class RegionMachine implements StateMachine {
         /// `bytes` went into the engine and are not flushed yet.
         void written(long bytes);
 
+        /// Locks were written or removed, or files were ingested.
+        default void locksChanged() {}
+
         /// The region's borders changed. The new regions are in the engine and wait to be opened.
         void divided(List<RegionDescriptor> newRegions);
 
@@ -543,6 +546,9 @@ final class RegionMachine implements StateMachine {
         applied = batch.applied;
         members = batch.members;
         listener.written(batch.bytes);
+        if (batch.changesLocks) {
+            listener.locksChanged();
+        }
         if (!batch.removedLocks.isEmpty()) {
             lockRemovals.removed(batch.removedLocks);
             listener.locksRemoved(batch.removedLocks);
@@ -588,6 +594,7 @@ final class RegionMachine implements StateMachine {
         private final Map<ByteSlice, ByteSlice> replaced = new HashMap<>();
         private final List<ByteSlice> removedLocks = new ArrayList<>();
         private final List<RegionDescriptor> newRegions = new ArrayList<>();
+        private boolean changesLocks;
         private RegionDescriptor descriptor = RegionMachine.this.descriptor;
         private Retention retention = RegionMachine.this.retention;
         private Applied applied = RegionMachine.this.applied;
@@ -733,11 +740,12 @@ final class RegionMachine implements StateMachine {
                 if (value != null && one.family() != Family.LOCK) {
                     versionBytes += (long) one.key().length() + value.length();
                 }
+                changesLocks |= one.family() == Family.LOCK;
                 if (one.family() == Family.LOCK && value == null) {
                     removedLocks.add(one.key());
                 } else if (one.family() == Family.WRITE) {
                     records++;
-                    recordTimes.add(one.key());
+                    recordTimes.add(one.key(), value);
                     newest = Timestamp.max(newest, VersionKey.timestamp(one.key()));
                 }
             }
@@ -756,6 +764,7 @@ final class RegionMachine implements StateMachine {
                 return new ApplyResult.TooOld(retention.safePoint());
             }
             VersionFiles files = ingest.files();
+            changesLocks = true;
             recordTimes.addAll(files.commit());
             if (!files.records().isEmpty()) {
                 changes.addFile(files.sectionKeys(), files.commit(), applied.index());

@@ -630,6 +630,11 @@ public final class RegionReplica {
         }
 
         @Override
+        public void locksChanged() {
+            context.written().locksChanged();
+        }
+
+        @Override
         public void roleChanged(Role role) {
             switch (role) {
                 case Role.Leader leader -> {

@@ -81,6 +81,9 @@ public record ReplicaContext(
 
         /// What there is is to be flushed soon.
         void flushSoon();
+
+        /// The LOCK family may have changed.
+        void locksChanged();
     }
 
     /// Has regions [swept][RegionReplica#sweep] before long. Must not block.

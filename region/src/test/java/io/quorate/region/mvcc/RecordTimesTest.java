@@ -8,11 +8,13 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.cache.RowCache;
 import io.quorate.region.command.PrewriteCommand;
 import io.quorate.region.format.VersionKey;
+import io.quorate.region.format.WriteRecord;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
@@ -36,6 +38,23 @@ class RecordTimesTest {
 
         times.add(VersionKey.encode(KEY, START));
         assertThat(engineCallsOfACommit()).containsExactly("get", "get", "impatientCursor");
+    }
+
+    @Test
+    void theStartBoundCoversSharersAndUnreportedRecords() {
+        ByteSlice prefix = VersionKey.prefix(KEY);
+        ByteSlice at = VersionKey.encode(KEY, new Timestamp(201));
+        WriteRecord put = new WriteRecord(WriteRecord.Kind.PUT, START, false, KEY);
+        times.add(at, put.encode());
+        assertThat(times.startBound(prefix)).isEqualTo(START);
+
+        WriteRecord sharer =
+                WriteRecord.committing(LockKind.LOCK, new Timestamp(150), null, RowLock.KEY_SHARE);
+        times.add(at, put.sharedWith(sharer).encode());
+        assertThat(times.startBound(prefix).value()).isGreaterThanOrEqualTo(150);
+
+        times.addAll(new Timestamp(300));
+        assertThat(times.startBound(prefix).value()).isEqualTo(300);
     }
 
     private List<String> engineCallsOfACommit() {
