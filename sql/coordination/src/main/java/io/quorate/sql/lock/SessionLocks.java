@@ -77,7 +77,26 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// How many session locks a statement has taken, and how many unlocks it has deferred.
     public record StatementMark(int locks, int unlocks) {}
 
-    private record Key(LockTag tag, TableLockMode mode) {}
+    /// Each statement looks up several relations, which are compared without a call through the interface.
+    private record Key(LockTag tag, TableLockMode mode) {
+        @Override
+        public int hashCode() {
+            return 31
+                            * (tag instanceof LockTag.Relation(long oid)
+                                    ? Long.hashCode(oid)
+                                    : tag.hashCode())
+                    + mode.hashCode();
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key
+                    && mode == key.mode
+                    && (tag instanceof LockTag.Relation(long oid)
+                            ? key.tag instanceof LockTag.Relation(long otherOid) && oid == otherOid
+                            : tag.equals(key.tag));
+        }
+    }
 
     private static final class Hold {
         LocalClaim claim;

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SystemView.PreparedStatement;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The prepared statements of a session by their names, whether PREPARE made them or the client's driver.
 public final class NamedStatements {
-    private final Map<String, Named> all = new TreeMap<>();
+    private final Map<String, Named> all = new HashMap<>();
     private final SessionMemory memory;
 
     /// @param text what was sent
@@ -69,18 +70,22 @@ public final class NamedStatements {
     /// For `pg_prepared_statements`.
     public List<PreparedStatement> listed() {
         List<PreparedStatement> listed = new ArrayList<>();
-        all.forEach((name, named) -> {
-            StatementHandle handle = named.handle();
-            listed.add(
-                    new PreparedStatement(
-                            name,
-                            named.text(),
-                            named.micros(),
-                            Arrays.stream(handle.parameterTypes()).asLongStream().boxed().toList(),
-                            named.fromSql(),
-                            handle.choice().genericRuns(),
-                            handle.choice().customRuns().count()));
-        });
+        new TreeMap<>(all)
+                .forEach((name, named) -> {
+                    StatementHandle handle = named.handle();
+                    listed.add(
+                            new PreparedStatement(
+                                    name,
+                                    named.text(),
+                                    named.micros(),
+                                    Arrays.stream(handle.parameterTypes())
+                                            .asLongStream()
+                                            .boxed()
+                                            .toList(),
+                                    named.fromSql(),
+                                    handle.choice().genericRuns(),
+                                    handle.choice().customRuns().count()));
+                });
         return listed;
     }
 }

@@ -210,7 +210,8 @@ public final class SchemaGuard {
         List<TableDescriptor> read = shared(bound, physical.access().scanned());
         List<TableDescriptor> reached = physical.changedTables();
         List<TableDescriptor> written = noteWritten(bound, reached);
-        List<TableDescriptor> checked = checkedAmong(bound, reached);
+        List<TableDescriptor> checked =
+                written.size() == reached.size() ? List.of() : checkedAmong(bound, reached);
         if (isValidAtSnapshot(bound, read, written, plan.locks().views(), transaction)
                 && (fixed == null
                         ? hasDefinitionsOfSnapshot(bound, plan)

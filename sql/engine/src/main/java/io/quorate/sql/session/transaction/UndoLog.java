@@ -31,19 +31,14 @@ public final class UndoLog {
     }
 
     private record Part<S>(Supplier<S> save, Consumer<S> restore, Footprint<S> footprint) {
-        Saved<S> saved() {
-            return new Saved<>(this, save.get());
-        }
-    }
-
-    private record Saved<S>(Part<S> part, S state) {
-        void restore() {
-            part.restore().accept(state);
+        @SuppressWarnings("unchecked") // A mark keeps each state at the position of its part.
+        void restoreTo(Object state) {
+            restore.accept((S) state);
         }
 
         @SuppressWarnings("unchecked") // Marks of one scope have the same parts in the same order.
-        long bytesBeyond(@Nullable Saved<?> earlier) {
-            return part.footprint().bytes(state, earlier == null ? null : (S) earlier.state());
+        long bytesBeyond(Object state, @Nullable Object earlier) {
+            return footprint.bytes((S) state, (S) earlier);
         }
     }
 
@@ -67,11 +62,11 @@ public final class UndoLog {
 
     public Mark mark(Scope scope) {
         List<Part<?>> registered = partsOf(scope);
-        Saved<?>[] saved = new Saved<?>[registered.size()];
+        Object[] saved = new Object[registered.size()];
         for (int i = 0; i < saved.length; i++) {
-            saved[i] = registered.get(i).saved();
+            saved[i] = registered.get(i).save().get();
         }
-        return new Mark(saved);
+        return new Mark(registered, saved);
     }
 
     private List<Part<?>> partsOf(Scope scope) {
@@ -80,15 +75,17 @@ public final class UndoLog {
 
     /// The state of the session at one moment. It can be restored more than once.
     public static final class Mark {
-        private final Saved<?>[] saved;
+        private final List<Part<?>> parts;
+        private final Object[] saved;
 
-        private Mark(Saved<?>[] saved) {
+        private Mark(List<Part<?>> parts, Object[] saved) {
+            this.parts = parts;
             this.saved = saved;
         }
 
         public void restore() {
-            for (Saved<?> each : saved) {
-                each.restore();
+            for (int i = 0; i < saved.length; i++) {
+                parts.get(i).restoreTo(saved[i]);
             }
         }
 
@@ -96,7 +93,9 @@ public final class UndoLog {
         long bytesBeyond(@Nullable Mark earlier) {
             long bytes = 0;
             for (int i = 0; i < saved.length; i++) {
-                bytes += saved[i].bytesBeyond(earlier == null ? null : earlier.saved[i]);
+                bytes +=
+                        parts.get(i)
+                                .bytesBeyond(saved[i], earlier == null ? null : earlier.saved[i]);
             }
             return bytes;
         }
