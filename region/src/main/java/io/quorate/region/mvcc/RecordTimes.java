@@ -36,11 +36,8 @@ public final class RecordTimes {
     }
 
     /// Reports one record, by its key in the WRITE family.
-    public void add(ByteSlice versionKey) {
-        add(versionKey, null);
-    }
-
-    /// As above, with the encoded record if it is known.
+    ///
+    /// @param record null if it is deleted
     public void add(ByteSlice versionKey, @Nullable ByteSlice record) {
         int slot = Table.slotOf(VersionKey.prefixOf(versionKey));
         Timestamp at = VersionKey.timestamp(versionKey);

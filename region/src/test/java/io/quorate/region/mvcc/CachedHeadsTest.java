@@ -118,7 +118,7 @@ class CachedHeadsTest {
             }
             for (EngineBatch.Write write : batch.writes()) {
                 if (write.family() == StorageEngine.Family.WRITE) {
-                    times.add(write.key());
+                    times.add(write.key(), write.value());
                 }
             }
             known.beginWrite(List::of);

@@ -32,11 +32,11 @@ class RecordTimesTest {
     @Test
     void aCommitSearchesOnlyTheRecordsOfKeysWrittenSinceItsStart() {
         times.addAll(new Timestamp(50));
-        times.add(VersionKey.encode(KEY, new Timestamp(99)));
-        times.add(VersionKey.encode(ByteSlice.utf8("another"), new Timestamp(101)));
+        times.add(VersionKey.encode(KEY, new Timestamp(99)), null);
+        times.add(VersionKey.encode(ByteSlice.utf8("another"), new Timestamp(101)), null);
         assertThat(engineCallsOfACommit()).containsExactly("get");
 
-        times.add(VersionKey.encode(KEY, START));
+        times.add(VersionKey.encode(KEY, START), null);
         assertThat(engineCallsOfACommit()).containsExactly("get", "get", "impatientCursor");
     }
 
