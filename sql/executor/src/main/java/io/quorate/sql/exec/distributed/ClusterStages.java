@@ -100,7 +100,7 @@ public final class ClusterStages implements Stages {
             return null;
         }
         int tasks = TableShares.TASKS_PER_NODE * nodes.all().size();
-        List<Stage> stages = StageCutter.cut(part.input(), tasks, gateway::fragment);
+        List<Stage> stages = StageCutter.cut(part.input(), tasks, gateway);
         if (stages == null
                 || !RequiredVersion.isMet(
                         env.clusterVersion(),

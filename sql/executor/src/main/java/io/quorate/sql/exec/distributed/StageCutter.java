@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.RowOrigin;
@@ -14,7 +15,6 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// and putting the groups together. A small side of a join is copied to wherever the other side's rows are.
 final class StageCutter {
 
-    private final Function<PlanNode.Gather, @Nullable Fragment> fragments;
+    private final Stages.Gateway gateway;
     private final int copies;
     private final List<Stage> stages = new ArrayList<>();
     private boolean isPossible = true;
 
-    private StageCutter(Function<PlanNode.Gather, @Nullable Fragment> fragments, int copies) {
-        this.fragments = fragments;
+    private StageCutter(Stages.Gateway gateway, int copies) {
+        this.gateway = gateway;
         this.copies = copies;
     }
 
@@ -37,9 +37,8 @@ final class StageCutter {
     ///
     /// @param part of scans, joins by hash, groupings, UNION ALL, filters and projections
     /// @param tasks how many a stage has, about
-    static @Nullable List<Stage> cut(
-            PlanNode part, int tasks, Function<PlanNode.Gather, @Nullable Fragment> fragments) {
-        StageCutter cutter = new StageCutter(fragments, tasks);
+    static @Nullable List<Stage> cut(PlanNode part, int tasks, Stages.Gateway gateway) {
+        StageCutter cutter = new StageCutter(gateway, tasks);
         cutter.stages(part, List.of(), List.of());
         return cutter.isPossible ? cutter.stages : null;
     }
@@ -68,10 +67,14 @@ final class StageCutter {
         // Only tasks know the values of parameters in keys.
         if (isIndexed(node)
                 && keys.stream().allMatch(key -> key.expr() instanceof Expr.ColumnRef)) {
-            stages.add(new Stage(node, node, List.of(), null, 0, keys, keyTypes, false, true));
-            return List.of(stages.size() - 1);
+            return atGateway(node, keys, keyTypes);
         }
         return add(within(node), node, keys, keyTypes);
+    }
+
+    private List<Integer> atGateway(PlanNode node, List<Scalar> keys, List<SqlType> keyTypes) {
+        stages.add(new Stage(node, node, List.of(), null, 0, keys, keyTypes, false, true));
+        return List.of(stages.size() - 1);
     }
 
     /// Whether all its rows come from index scans, which the gateway performs.
@@ -184,8 +187,12 @@ final class StageCutter {
     }
 
     private Draft table(PlanNode.Gather gather) {
+        if (gateway.isPruned(gather)) {
+            // The gateway supplies its empty result.
+            return Draft.reading(atGateway(gather, List.of(), List.of()), true);
+        }
         TableDescriptor table = gather.scan().table().table();
-        Fragment fragment = fragments.apply(gather);
+        Fragment fragment = gateway.fragment(gather);
         if (fragment == null) {
             isPossible = false;
             fragment = gather.fragment();

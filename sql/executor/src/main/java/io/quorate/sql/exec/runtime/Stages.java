@@ -13,6 +13,9 @@ public interface Stages {
         /// What regions are to be sent, with the values of this run; null where that cannot be computed.
         @Nullable Fragment fragment(PlanNode.Gather gather);
 
+        /// Whether the guard of a scan excludes its table in this run.
+        boolean isPruned(PlanNode.Gather gather);
+
         /// The rows of a step that is not spread. For the run's own thread.
         RowSource rows(PlanNode step);
     }

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -41,6 +42,11 @@ public final class StagedOperator implements Operator {
         @Override
         public @Nullable Fragment fragment(PlanNode.Gather gather) {
             return Gathering.fragment(gather, frame);
+        }
+
+        @Override
+        public boolean isPruned(PlanNode.Gather gather) {
+            return !frame.admits(gather.scan().guard(), Evaluator.NO_ROW);
         }
 
         @Override
