@@ -9,6 +9,8 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Grouping;
+import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.resolve.CommonType;
@@ -66,6 +68,13 @@ final class CompoundBinder {
             case Compound.Case branches -> branches(branches);
             case Compound.Coalesce coalesce -> {
                 List<Expr> bound = coalesced(coalesce.arguments());
+                OpenLiterals literals = expressions.binding().literals();
+                // Only folding keeps an aggregate behind a constant from being computed.
+                if (bound.getFirst() instanceof Expr.Parameter first
+                        && literals.has(first)
+                        && bound.stream().anyMatch(Grouping::hasAggregate)) {
+                    literals.refuse();
+                }
                 List<Expr> children = common(bound, coalesce.arguments(), "COALESCE");
                 yield new Expr.Coalesce(children, typeOf(children));
             }

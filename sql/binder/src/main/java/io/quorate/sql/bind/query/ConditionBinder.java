@@ -221,7 +221,8 @@ final class ConditionBinder {
         List<SqlType> types = new ArrayList<>(List.of(operand.type()));
         values.forEach(value -> types.add(value.type()));
         SqlType common = CommonType.selectOrNull(types);
-        if (common == null) {
+        // A single value is compared as by `=`, which does not round it to `real`.
+        if (common == null || (values.size() == 1 && common.kind() == TypeKind.FLOAT4)) {
             binding.repeat(operandSize, values.size() - 1, position);
             return inMixedList(operand, values, list.negated(), position);
         }
@@ -278,7 +279,15 @@ final class ConditionBinder {
         for (Expr value : values) {
             equalities.add(operators.infix("=", operand, value, position));
         }
-        Expr any = equalities.size() == 1 ? equalities.getFirst() : new Expr.Or(equalities);
+        return anyOf(equalities, negated);
+    }
+
+    /// An IN list as comparisons, each of which evaluates the operand. Padding would repeat its side effects.
+    private Expr anyOf(List<Expr> equalities, boolean negated) {
+        Expr any = or(equalities);
+        if (equalities.size() > 1 && Exprs.hasSideEffects(any)) {
+            expressions.binding().literals().refuse();
+        }
         return negated ? new Expr.Not(any) : any;
     }
 
@@ -291,8 +300,7 @@ final class ConditionBinder {
             equalities.add(
                     rows(new OperatorName("=", list.position()), operand, row, list.position()));
         }
-        Expr any = equalities.size() == 1 ? equalities.getFirst() : new Expr.Or(equalities);
-        return list.negated() ? new Expr.Not(any) : any;
+        return anyOf(equalities, list.negated());
     }
 
     private Expr inQuery(Condition.InQuery in) {

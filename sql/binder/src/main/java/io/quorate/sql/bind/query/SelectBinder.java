@@ -98,6 +98,7 @@ final class SelectBinder {
                         having,
                         sortKeys(query, outputs, scope),
                         distinctOn(select, outputs, scope));
+        requireComparableKeys(block, groupBy);
         boolean grouped =
                 select.groupBy() != null
                         || having != null
@@ -131,6 +132,31 @@ final class SelectBinder {
 
     private ExpressionBinder expressions(Scope scope, Place place) {
         return new ExpressionBinder(binding, scope, place, windows);
+    }
+
+    /// A volatile or set-returning key is evaluated once for all expressions that equal it. Open literals hide whether they do.
+    private void requireComparableKeys(Block block, List<List<Expr>> groupBy) {
+        List<Expr> keys =
+                Stream.concat(groupBy.stream(), Stream.of(block.sortKeys(), block.distinctOn()))
+                        .flatMap(List::stream)
+                        .filter(SelectBinder::isUnrepeatable)
+                        .toList();
+        if (keys.isEmpty()) {
+            return;
+        }
+        List<Expr> compared =
+                Stream.of(keys.stream(), expressions(block), Stream.ofNullable(block.having()))
+                        .flatMap(each -> each)
+                        .filter(SelectBinder::isUnrepeatable)
+                        .distinct()
+                        .toList();
+        if (compared.size() > 1 && compared.stream().anyMatch(binding.literals()::mayOccurIn)) {
+            binding.literals().refuse();
+        }
+    }
+
+    private static boolean isUnrepeatable(Expr expr) {
+        return SetFunctions.occurIn(expr) || Exprs.hasSideEffects(expr);
     }
 
     /// One empty set without the clause.

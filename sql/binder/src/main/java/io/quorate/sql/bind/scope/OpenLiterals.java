@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.scope;
 
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.Coercion;
@@ -37,7 +38,7 @@ public final class OpenLiterals {
     private final List<TypedLiteral> typed = new ArrayList<>(0);
     private int closings;
 
-    private boolean isAmbiguous;
+    private boolean isRefused;
 
     /// How a literal's value is read from its text.
     ///
@@ -110,9 +111,25 @@ public final class OpenLiterals {
         return List.copyOf(typed);
     }
 
-    /// False if a literal was read by the session or taken for two types, or a row count was not applied.
+    /// False if a literal was read by the session or taken for two types, a row count was not applied, or after [#refuse].
     public boolean serveOtherTexts() {
-        return !isAmbiguous && !readsSession() && holes.keySet().containsAll(rowCounts.values());
+        return !isRefused && !readsSession() && holes.keySet().containsAll(rowCounts.values());
+    }
+
+    /// Notes that open literals or padded lists would change the statement's meaning.
+    public void refuse() {
+        isRefused = true;
+    }
+
+    /// Whether an expression has an open literal, or a subquery that may have one.
+    public boolean mayOccurIn(Expr expr) {
+        return !holes.isEmpty()
+                && Exprs.any(
+                        expr,
+                        each ->
+                                each instanceof Expr.Subquery
+                                        || (each instanceof Expr.Parameter parameter
+                                                && has(parameter)));
     }
 
     /// Binds something whose literals decide how it is planned.
@@ -184,7 +201,7 @@ public final class OpenLiterals {
     /// A string's type is settled.
     public Expr settle(Expr.Parameter parameter, SqlType type, Coercion coercion) {
         Hole before = holes.get(parameter.index());
-        isAmbiguous |= before != null && before.coercion() != null && !before.type().equals(type);
+        isRefused |= before != null && before.coercion() != null && !before.type().equals(type);
         holes.put(parameter.index(), new Hole(type, false, coercion));
         return new Expr.Parameter(parameter.index(), type);
     }

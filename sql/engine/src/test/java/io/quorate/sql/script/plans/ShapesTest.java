@@ -126,10 +126,10 @@ final class ShapesTest {
         SplittableRandom random = new SplittableRandom(seed);
         try (Session cached = open();
                 Session fresh = open()) {
-            // A session with temporary tables does not use the cache.
+            // A session with other planner settings does not use the cache.
             Statements.run(
                     fresh,
-                    "create temporary table mine (a int); set plan_cache_mode = force_custom_plan");
+                    "set distributed_queries = off; set plan_cache_mode = force_custom_plan");
             for (int round = 0; round < ROUNDS; round++) {
                 for (String text : TEXTS) {
                     SentStatement statement = filled(text, random, hasParameters, true);
@@ -242,6 +242,33 @@ final class ShapesTest {
                 assertThat(Statements.answer(session, "set role reader; " + sql)).endsWith("2");
             }
             assertThat(statement.run(session, named)).contains("2|");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select generate_series(1, #) from t group by generate_series(1, #) order by 1",
+                "select generate_series(1, #) from t group by generate_series(1, 4) order by 1",
+                "select unnest(array[a, #]), count(*) from t group by a, unnest(array[a, #]) order by 1, 2",
+                "select nextval('u_id_seq') + # from t order by nextval('u_id_seq') + #",
+                "select distinct on (nextval('u_id_seq') + #) nextval('u_id_seq') + # from t",
+                "select (nextval('u_id_seq'), 1) in ((-#, 1), (0, 1)), currval('u_id_seq')",
+                "select nextval('u_id_seq')::text::xid in (9#, 0), currval('u_id_seq')",
+                "select coalesce(#, sum(1 / (a - 1))) from t"
+            })
+    void aSharedPlanEvaluatesNothingMoreOften(String text) {
+        try (Session cached = open();
+                Session fresh = open()) {
+            Statements.run(fresh, "set distributed_queries = off");
+            for (int i = 1; i <= 4; i++) {
+                String sql =
+                        "select setval('u_id_seq', 1); " + text.replace("#", Integer.toString(i));
+                assertThat(Statements.answer(cached, sql))
+                        .as(sql)
+                        .isEqualTo(Statements.answer(fresh, sql))
+                        .noneMatch(line -> line.startsWith("ERROR"));
+            }
         }
     }
 
