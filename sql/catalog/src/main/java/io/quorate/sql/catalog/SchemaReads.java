@@ -1,6 +1,8 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.statistics.StatisticsDrift;
+import io.quorate.sql.catalog.statistics.TableStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +63,7 @@ public final class SchemaReads {
         return new Recorded<>(result, new SchemaReads(reads, schema.identity()));
     }
 
-    /// Whether every lookup finds in this schema what it found then.
+    /// Whether every lookup finds in this schema what it found then, apart from small changes of statistics.
     public boolean holdIn(Schema schema) {
         if (heldIn == schema.identity()) {
             return true;
@@ -129,11 +131,18 @@ public final class SchemaReads {
                 || reads.stream()
                         .allMatch(read ->
                                 read.lookup() == Scope.HEADER
-                                        || isSame(read.found(), shared.answer(read.lookup())));
+                                        || isSame(
+                                                schema.answer(read.lookup()),
+                                                shared.answer(read.lookup())));
     }
 
     @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
     private static boolean isSame(@Nullable Object one, @Nullable Object other) {
+        if (one != other
+                && one instanceof TableDescriptor before
+                && other instanceof TableDescriptor after) {
+            return hasOnlyDrifted(before, after);
+        }
         if (!(one instanceof List<?> some && other instanceof List<?> others)) {
             return one == other || (one instanceof String && Objects.equals(one, other));
         }
@@ -143,6 +152,23 @@ public final class SchemaReads {
             }
         }
         return some.size() == others.size();
+    }
+
+    /// Whether a table was analyzed again with a similar result, and is otherwise unchanged.
+    private static boolean hasOnlyDrifted(TableDescriptor before, TableDescriptor after) {
+        TableStatistics old = before.statistics();
+        TableStatistics recent = after.statistics();
+        return old != null
+                && recent != null
+                && before.version() == after.version()
+                && before.withStatistics(null).equals(after.withStatistics(null))
+                && StatisticsDrift.isSmall(
+                        old,
+                        recent,
+                        id -> {
+                            int position = after.positionOf(id);
+                            return position < 0 ? null : after.columns().get(position).type();
+                        });
     }
 
     /// For one thread.

@@ -265,6 +265,7 @@ final class SessionParts implements AutoCloseable {
     private void release() {
         transactions.locks().close();
         transactions.channels().close();
+        statements.cache().release();
         memory.close();
     }
 }

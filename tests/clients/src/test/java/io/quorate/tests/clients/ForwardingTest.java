@@ -512,6 +512,22 @@ class ForwardingTest {
     }
 
     @Test
+    void aLiteralMayNameATemporaryTable() throws SQLException {
+        try (Connection far = connectFar(Map.of())) {
+            Rows.execute(far, "CREATE TEMPORARY TABLE items (a int)");
+            List<String> oid = Rows.query(far, "SELECT 'items'::regclass::int8");
+            for (int i = 0; i < 8; i++) {
+                assertThat(
+                                Rows.query(
+                                        far,
+                                        "SELECT max('items'::regclass::int8) FROM forwarding.items WHERE id > -"
+                                                + i))
+                        .isEqualTo(oid);
+            }
+        }
+    }
+
+    @Test
     void preparedStatementsCountTheirForwardedRuns() throws Exception {
         List<String> counts =
                 same(

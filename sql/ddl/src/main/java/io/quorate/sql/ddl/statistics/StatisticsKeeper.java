@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps the statistics of tables: ANALYZE makes them anew, and so does this node by itself where its
 /// sessions changed many rows since. They are part of the schema, so a new version of it brings them to all
-/// nodes, and ends the plans that were made with the old ones; the table's own version stays, and nobody who
+/// nodes, and ends the plans that were made with very different ones; the table's own version stays, and nobody who
 /// writes to it need wait.
 public final class StatisticsKeeper {
     private static final Logger log = LoggerFactory.getLogger(StatisticsKeeper.class);

@@ -30,6 +30,11 @@ public final class PlanCache {
 
     private record Key(long database, List<String> searchPath) {}
 
+    /// A space for one session with temporary objects, which has to retire it.
+    public PlanSpace privateSpace(Schema schema, List<String> searchPath) {
+        return new PlanSpace(schema, searchPath, budget);
+    }
+
     /// @param schema the newest that the node knows, and nothing that only one session sees
     public PlanSpace space(Schema schema, List<String> searchPath) {
         if (spaces.size() > SPACES_MAX) {

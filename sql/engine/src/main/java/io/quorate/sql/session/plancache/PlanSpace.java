@@ -60,7 +60,7 @@ public final class PlanSpace {
     }
 
     /// The space of another version of the schema.
-    PlanSpace in(Schema other) {
+    public PlanSpace in(Schema other) {
         return other == schema ? this : new PlanSpace(other, this);
     }
 
@@ -191,7 +191,7 @@ public final class PlanSpace {
     }
 
     /// Empties it; sessions look for another.
-    void retire() {
+    public void retire() {
         isRetired.set(true);
         byText.clear();
         shapes.clear();

@@ -17,9 +17,8 @@ import io.quorate.sql.session.state.SessionScope;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The plans that a session finds by the texts it is sent. A session that sees another schema than the
-/// node's newest, since it has temporary tables or changes the schema, finds none; nor one that has its
-/// statements planned in another way.
+/// The plans that a session finds by the texts it is sent. It finds none while it sees another catalog than the node's newest, or
+/// has its statements planned in another way.
 public final class CachedPlans {
     /// The parameter types of a statement that declares none.
     public static final int[] UNDECLARED = {};
@@ -34,6 +33,9 @@ public final class CachedPlans {
     private final PlanCache plans;
     private final StatementText text = new StatementText();
     private @Nullable PlanSpace lastSpace;
+
+    /// Replaces the shared spaces while the session has temporary objects.
+    private @Nullable PlanSpace privateSpace;
 
     /// Scripts whose plans are for one text alone, each in the place of its text's hash. A client that repeats
     /// itself gets the same statement, and nothing is made for it.
@@ -50,7 +52,10 @@ public final class CachedPlans {
     /// Where the plans are that fit this session now.
     private @Nullable PlanSpace space() {
         Schema schema = session.schema();
-        if (schema != schemas.catalog().schema(schema.databaseOid())
+        boolean isPrivate = schema.temporaryNamespace() != null;
+        if ((isPrivate
+                        ? schema.catalog() != schemas.catalog()
+                        : schema != schemas.catalog().schema(schema.databaseOid()))
                 || !schemas.leases().isLeased(schema.catalog())
                 || session.stages() != StageChoice.AUTO
                 || !session.disabledRules().isEmpty()) {
@@ -59,10 +64,28 @@ public final class CachedPlans {
         List<String> searchPath = session.searchPath();
         PlanSpace space = lastSpace;
         if (space == null || !space.isFor(schema, searchPath)) {
-            space = plans.space(schema, searchPath);
+            space = isPrivate ? privateSpace(schema, searchPath) : plans.space(schema, searchPath);
             lastSpace = space;
         }
         return space;
+    }
+
+    private PlanSpace privateSpace(Schema schema, List<String> searchPath) {
+        PlanSpace space = privateSpace == null ? null : privateSpace.in(schema);
+        if (space == null || !space.isFor(schema, searchPath)) {
+            release();
+            space = plans.privateSpace(schema, searchPath);
+        }
+        privateSpace = space;
+        return space;
+    }
+
+    /// Evicts the plans that no other session can use.
+    public void release() {
+        if (privateSpace != null) {
+            privateSpace.retire();
+            privateSpace = null;
+        }
     }
 
     /// The only statement of a text; null if its plan is not known.

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Plans that are found by a text answer as those that are made for it.
 final class CachedPlansTest {
@@ -100,8 +102,8 @@ final class CachedPlansTest {
         SplittableRandom random = new SplittableRandom(11);
         try (Session known = open();
                 Session anew = open()) {
-            // Who has temporary objects sees a schema of his own, for which no plans are kept.
-            answer(anew, "create temporary table mine (a int)");
+            // A session with other planner settings does not use the cache.
+            answer(anew, "set distributed_queries = off");
             for (int round = 0; round < 150; round++) {
                 for (String text : TEXTS) {
                     String sql = filled(text, random);
@@ -158,6 +160,55 @@ final class CachedPlansTest {
             answer(session, sql + i);
         }
         return source(session, sql + 4);
+    }
+
+    @Test
+    void aSessionWithTemporaryTablesHasItsOwnPlans() {
+        String query = "select b from t where a = ";
+        try (Session own = open();
+                Session other = open()) {
+            answer(own, "create temporary table mine (a int)");
+            assertThat(sourceOfFourth(own, query)).startsWith("known");
+            answer(own, "begin; create temporary table t as select 1 a, 'own' b");
+            assertThat(sourceOfFourth(own, query)).startsWith("known");
+            assertThat(answer(own, query + 1)).endsWith("own");
+            assertThat(answer(other, query + 1)).endsWith("2");
+            answer(own, "rollback");
+            assertThat(answer(own, query + 1)).endsWith("2");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "insert into t values (21, 42, 1, 'x', '2024-01-01', 0) | known",
+                "delete from t where a % 2 = 0 | made",
+                "update t set b = b + 30 | made",
+                "update t set p = 0 where a > 6 | made",
+                "update t set s = null where a % 3 = 0 | made",
+                "create index on t (b) | made"
+            })
+    void plansOutliveAnalyzeUnlessTheTableHasChanged(String change, String source) {
+        String query = "select b from t where a = ";
+        try (Session session = open()) {
+            Statements.run(session, "analyze t");
+            assertThat(sourceOfFourth(session, query)).startsWith("known");
+            Statements.run(session, change);
+            Statements.run(session, "analyze t");
+            assertThat(source(session, query + 5)).startsWith(source);
+        }
+    }
+
+    @Test
+    void aListOfOneValueComparesAsEqualityDoes() {
+        try (Session session = open()) {
+            assertThat(
+                            answer(
+                                    session,
+                                    "select concat(f in (0.1), f not in (0.1), f in (0.1, 2), f in ('0.1')) from (select 0.1::real f) v"))
+                    .endsWith("fttt");
+        }
     }
 
     @Test
