@@ -15,6 +15,7 @@ import io.quorate.txn.api.Transaction.ProgramCursor;
 import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.model.ModelRegions.Fate;
+import io.quorate.txn.model.ModelStore;
 import io.quorate.txn.model.TxnWorld;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -165,6 +166,37 @@ class ProgramTest {
             }
         }
         return shown;
+    }
+
+    /// Each batch alone exceeds what a part may read ahead. The distant last key puts all others into the first part.
+    @Test
+    void oneLargeBatchIsReadAheadOfASlowReader() {
+        try (TxnWorld cluster = new TxnWorld(1, List.of())) {
+            String value = "v".repeat((1 << 20) / ModelStore.PROGRAM_KEYS_MAX);
+            for (int i = 0; i < 7 * ModelStore.PROGRAM_KEYS_MAX; i++) {
+                cluster.put(1, Map.of(key(i), value));
+            }
+            cluster.put(1, Map.of("y", "last"));
+            assertThat(cluster.on(1, () -> megabytesReadAhead(cluster)))
+                    .containsExactly(0L, 0L, 1L, 1L, 1L);
+        }
+    }
+
+    private static List<Long> megabytesReadAhead(TxnWorld cluster) {
+        Transaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
+        transaction.beginStatement();
+        KeyRange all = new KeyRange(TxnWorld.key("k"), TxnWorld.key("z"));
+        List<Long> ahead = new ArrayList<>();
+        try (ProgramCursor batches =
+                Objects.requireNonNull(transaction.run(List.of(all), Program.of(LIST)))) {
+            long taken = 0;
+            for (int i = 0; i < 5; i++) {
+                taken += Objects.requireNonNull(batches.next()).result().length();
+                cluster.env(1).tasks().sleepNanos(1_000_000_000);
+                ahead.add((batches.effort().resultBytes() - taken) >> 20);
+            }
+        }
+        return ahead;
     }
 
     @Test

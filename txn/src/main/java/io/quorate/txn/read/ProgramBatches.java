@@ -73,6 +73,10 @@ public final class ProgramBatches implements ProgramCursor {
         private @Nullable KeyRange rest;
         private long readyBytes;
         private boolean isRunning;
+
+        /// Whether the reader waits for its next batch, which then does not count as read ahead.
+        private boolean isAwaited;
+
         private @Nullable Throwable failure;
 
         /// Of the thread that works on it, or did last.
@@ -120,8 +124,11 @@ public final class ProgramBatches implements ProgramCursor {
                 if (batch != null) {
                     // The parts that run ahead hold batches like it.
                     StatementMemory.need((PARTS_AT_ONCE + 1L) * batch.result().length());
+                    // The part has room again, and reads on while the caller uses this batch.
+                    startParts();
                     return batch;
                 }
+                parts.getFirst().isAwaited = true;
                 news = new Promise<>();
                 awaited = news;
             } finally {
@@ -277,7 +284,9 @@ public final class ProgramBatches implements ProgramCursor {
             boolean goesOn =
                     run.rest() != null
                             && !closing.isCancelled()
-                            && part.readyBytes < AHEAD_BYTES_MAX / PARTS_AT_ONCE;
+                            && (part.isAwaited
+                                    || part.readyBytes < AHEAD_BYTES_MAX / PARTS_AT_ONCE);
+            part.isAwaited = false;
             part.isRunning = goesOn;
             news.complete(true);
             return goesOn ? run.rest() : null;

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// All keys of the cluster, and what each request does to them, in one step. Every lock is exclusive: tests of
 /// the other modes use real regions.
 public final class ModelStore {
-    private static final int PROGRAM_KEYS_MAX = 11;
+    public static final int PROGRAM_KEYS_MAX = 11;
     private static final int RESOLVED_MAX = 40;
 
     private final NavigableMap<ByteSlice, ModelKey> keys = new TreeMap<>();
