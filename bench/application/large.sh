@@ -43,15 +43,15 @@ time_dump() {
   rm "$work/dump"
 }
 
+# Round 0 is the very first GROUP BY, which finds the column cache empty if the table was just loaded.
 measure_large() {
-  local round measure side
-  for side in Quorate ${PG_PORTS:+PostgreSQL}; do time_group "$side" >/dev/null; done
-  for ((round = 1; round <= rounds; round++)); do
+  local round measure side measures=cold
+  for ((round = 0; round <= rounds; round++)); do
     follow_leader
-    for measure in first again dump; do
+    for measure in $measures; do
       for side in Quorate ${PG_PORTS:+PostgreSQL}; do
         case $measure in
-          first) update_large "$side" "$round"; time_group "$side" ;;
+          cold | first) update_large "$side" "$round"; time_group "$side" ;;
           again) time_group "$side" ;;
           dump) time_dump "$side" ;;
         esac >>"$work/$measure.$side"
@@ -62,13 +62,20 @@ measure_large() {
         exit 1
       fi
     done
+    measures="first again dump"
   done
   python3 - "$work" "$rows" <<'P'
 import sys
 from pathlib import Path
 from statistics import median
 print(f"## {int(sys.argv[2]):,} rows\n\n| Median ms | PostgreSQL | Quorate | Ratio: median (lowest) |\n|---|---|---|---|")
-for measure, title in (("first", "First GROUP BY after updates"), ("again", "The same again"), ("dump", "`pg_dump`")):
+titles = {
+    "cold": "Very first GROUP BY, after updates (one run)",
+    "first": "First GROUP BY after further updates",
+    "again": "The same again",
+    "dump": "`pg_dump`",
+}
+for measure, title in titles.items():
     files = (Path(sys.argv[1], f"{measure}.{side}") for side in ("PostgreSQL", "Quorate"))
     theirs, ours = ([float(time) for time in file.read_text().split()] if file.exists() else [] for file in files)
     ratios = [other / mine for other, mine in zip(theirs, ours)]
