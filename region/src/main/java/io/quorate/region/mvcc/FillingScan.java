@@ -106,7 +106,9 @@ final class FillingScan {
                 newest = Timestamp.max(newest, scan.newestOfKey());
             }
             if (value != null) {
-                rowKeys.add(key);
+                if (caches) {
+                    rowKeys.add(key);
+                }
                 wantsMore = run.take(key, value);
                 bytes += value.length();
             }

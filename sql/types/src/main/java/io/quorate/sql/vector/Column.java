@@ -180,6 +180,11 @@ public final class Column {
         return source(row) == null ? 0 : ends[row] - starts[row];
     }
 
+    /// Whether two rows share one decoded object, as equal values from a dictionary do.
+    boolean isSameObject(int row, int other) {
+        return objects[row] != null && objects[row] == objects[other];
+    }
+
     /// The stored encoding of an object; null for NULL.
     @Nullable ByteSlice encoded(int row) {
         ByteSlice stored = stored(row);

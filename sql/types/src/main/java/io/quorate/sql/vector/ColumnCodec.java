@@ -9,6 +9,7 @@ import io.quorate.sql.type.encoding.ValueEncoding;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /// Columns as bytes. A column of numbers is the width of its widest one in bytes, whether there are nulls,
 /// which rows are null if so, and the numbers; any other is its values, each behind its length.
@@ -89,24 +90,49 @@ public final class ColumnCodec {
 
     private static void writeObjects(Column column, int count, ByteWriter out) {
         for (int row = 0; row < count; row++) {
-            writeObject(column, row, out);
+            writeObject(column.encoded(row), out);
         }
     }
 
-    /// Appends one value to a column of objects.
-    public static void writeObject(Column column, int row, ByteWriter out) {
-        ByteSlice value = column.encoded(row);
+    /// Encodes the first `count` of the given rows as a part of a column of objects. Parts may be concatenated.
+    public static ByteSlice encodeObjects(Column column, int[] rows, int count) {
+        @Nullable ByteSlice[] values = new ByteSlice[count];
+        int bytes = count;
+        for (int i = 0; i < count; i++) {
+            ByteSlice value =
+                    i > 0 && column.isSameObject(rows[i - 1], rows[i])
+                            ? values[i - 1]
+                            : column.encoded(rows[i]);
+            values[i] = value;
+            bytes += value == null ? 0 : ByteWriter.sizeOf(value);
+        }
+        ByteWriter out = new ByteWriter(bytes);
+        for (ByteSlice value : values) {
+            writeObject(value, out);
+        }
+        return out.intoSlice();
+    }
+
+    private static void writeObject(@Nullable ByteSlice value, ByteWriter out) {
         out.putBoolean(value != null);
         if (value != null) {
             out.putBytes(value);
         }
     }
 
+    /// A run of equal values is decoded once.
     private static void readObjects(Column column, int count, ByteReader in) {
+        ByteSlice previous = null;
+        Object value = null;
         for (int row = 0; row < count; row++) {
-            column.set(
-                    row,
-                    in.getBoolean() ? ValueEncoding.decode(column.type(), in.getBytes()) : null);
+            if (in.getBoolean()) {
+                ByteSlice encoded = in.getBytes();
+                if (!encoded.equals(previous)) {
+                    value = ValueEncoding.decode(column.type(), encoded);
+                    previous = encoded;
+                }
+                column.set(row, value);
+            }
         }
     }
 }

@@ -5,6 +5,8 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.vector.Column;
 import io.quorate.sql.vector.ColumnCodec;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Gives columns of the rows as they come. Objects are copied in their stored encoding.
 final class RowSink implements FragmentRun.Sink {
@@ -15,7 +17,9 @@ final class RowSink implements FragmentRun.Sink {
     /// Each column is gathered in one of these two, by its type.
     private final Column[] numbers;
 
-    private final ByteWriter[] objects;
+    /// One slice per batch, since a growing buffer would copy the page several times.
+    private final List<List<ByteSlice>> objects = new ArrayList<>();
+
     private final long limit;
     private int count;
     private long bytes;
@@ -23,10 +27,10 @@ final class RowSink implements FragmentRun.Sink {
     RowSink(Fragment.Output.Rows output, Column[] columns) {
         from = output.slots().stream().map(slot -> columns[slot]).toArray(Column[]::new);
         numbers = new Column[from.length];
-        objects = new ByteWriter[from.length];
+
         for (int i = 0; i < from.length; i++) {
             numbers[i] = new Column(from[i].type(), 0);
-            objects[i] = new ByteWriter();
+            objects.add(new ArrayList<>());
         }
         limit = output.limit();
     }
@@ -42,11 +46,9 @@ final class RowSink implements FragmentRun.Sink {
                 }
                 bytes += (long) Long.BYTES * taken;
             } else {
-                int before = objects[i].length();
-                for (int j = 0; j < taken; j++) {
-                    ColumnCodec.writeObject(from[i], selected[j], objects[i]);
-                }
-                bytes += objects[i].length() - before;
+                ByteSlice encoded = ColumnCodec.encodeObjects(from[i], selected, taken);
+                objects.get(i).add(encoded);
+                bytes += encoded.length();
             }
         }
         count += taken;
@@ -61,10 +63,11 @@ final class RowSink implements FragmentRun.Sink {
             if (from[i].isNumber()) {
                 ColumnCodec.write(numbers[i], count, out);
             } else {
-                out.putRaw(objects[i].intoSlice());
+                objects.get(i).forEach(out::putRaw);
             }
         }
-        return out.toSlice();
+        // Readers count a result by its length, so it must not keep a much larger array alive.
+        return out.length() >= out.backingArray().length / 4 * 3 ? out.intoSlice() : out.toSlice();
     }
 
     @Override
