@@ -1,6 +1,6 @@
 package io.quorate.pgwire;
 
-import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.codec.ReplyWriter;
@@ -75,7 +75,7 @@ final class CopyFlow {
     }
 
     /// Returns whether the buffer has room for more.
-    private boolean buffer(ByteSlice piece) {
+    private boolean buffer(ByteWriter piece) {
         reply.copyData(piece);
         return reply.buffer().length() < FLUSH_BYTES;
     }

@@ -175,6 +175,12 @@ public final class ReplyWriter {
         end(start);
     }
 
+    public void copyData(ByteWriter data) {
+        int start = begin('d');
+        out.putRaw(data.backingArray(), 0, data.length());
+        end(start);
+    }
+
     public void error(String severity, QuorateException error) {
         int start = begin('E');
         field('S', severity);

@@ -1,6 +1,7 @@
 package io.quorate.sql.api;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +14,14 @@ public interface CopyOutSource {
     /// The next piece, one row or header each; null after the last.
     @Nullable ByteSlice next();
 
-    /// Passes pieces to the sink for as long as it returns true. Returns false after the last piece.
-    default boolean nextWhile(Predicate<ByteSlice> sink) {
+    /// Passes pieces to the sink for as long as it returns true. Returns false after the last piece. The buffer
+    /// that holds a piece is reused for the next one.
+    default boolean nextWhile(Predicate<ByteWriter> sink) {
+        ByteWriter buffer = new ByteWriter();
         for (ByteSlice piece = next(); piece != null; piece = next()) {
-            if (!sink.test(piece)) {
+            buffer.clear();
+            buffer.putRaw(piece);
+            if (!sink.test(buffer)) {
                 return true;
             }
         }

@@ -1,7 +1,6 @@
 package io.quorate.sql.session.copy;
 
 import io.quorate.common.bytes.ByteSearch;
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.type.SessionFormat;
@@ -13,6 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows as lines. Each value is printed into the line, and rewritten only if it needs escapes or quotes.
+/// All lines share one buffer.
 final class CopyEncoder {
     private static final byte[] END_MARKER = {'\\', '.'};
 
@@ -48,15 +48,15 @@ final class CopyEncoder {
     }
 
     /// The line with the columns' names.
-    ByteSlice header() {
+    ByteWriter header() {
         return line(columns.stream().map(OutputColumn::name).toArray(), true);
     }
 
-    ByteSlice row(@Nullable Object[] values) {
+    ByteWriter row(@Nullable Object[] values) {
         return line(values, false);
     }
 
-    private ByteSlice line(@Nullable Object[] values, boolean isHeader) {
+    private ByteWriter line(@Nullable Object[] values, boolean isHeader) {
         line.clear();
         for (int i = 0; i < values.length; i++) {
             if (i > 0) {
@@ -82,7 +82,8 @@ final class CopyEncoder {
             }
         }
         line.putByte('\n');
-        return options.encoding().encode(line);
+        options.encoding().transcode(line);
+        return line;
     }
 
     private void escape(int start) {

@@ -50,9 +50,10 @@ public enum CopyEncoding {
         return text;
     }
 
-    ByteSlice encode(ByteWriter utf8) {
+    /// Converts a buffer from UTF-8 to this encoding, in place.
+    void transcode(ByteWriter utf8) {
         if (this == UTF8) {
-            return utf8.toSlice();
+            return;
         }
         String text = utf8.toUtf8();
         CharBuffer in = CharBuffer.wrap(text);
@@ -65,7 +66,8 @@ public enum CopyEncoding {
             }
             throw untranslatable(bytes.toString(), UTF8, this);
         }
-        return ByteSlice.wrap(out.array(), 0, out.position());
+        utf8.clear();
+        utf8.putRaw(out.array(), 0, out.position());
     }
 
     private String decodeStrictly(ByteSlice bytes) {

@@ -11,6 +11,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeBinary;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// COPY TO STDOUT.
@@ -51,9 +52,24 @@ final class CopyOut implements CopyOutSource {
 
     @Override
     public @Nullable ByteSlice next() {
+        ByteWriter piece = encodeNext();
+        return piece == null ? null : piece.toSlice();
+    }
+
+    @Override
+    public boolean nextWhile(Predicate<ByteWriter> sink) {
+        for (ByteWriter piece = encodeNext(); piece != null; piece = encodeNext()) {
+            if (!sink.test(piece)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private @Nullable ByteWriter encodeNext() {
         if (headerDue) {
             headerDue = false;
-            return options.binary() ? BinaryCopyEncoder.header() : encoder.header();
+            return options.binary() ? buffered(BinaryCopyEncoder.header()) : encoder.header();
         }
         @Nullable Object[] row = source.next();
         if (row != null) {
@@ -64,12 +80,18 @@ final class CopyOut implements CopyOutSource {
         source.close();
         if (endDue) {
             endDue = false;
-            return BinaryCopyEncoder.end();
+            return buffered(BinaryCopyEncoder.end());
         }
         return null;
     }
 
-    private ByteSlice binary(@Nullable Object[] row) {
+    private ByteWriter buffered(ByteSlice piece) {
+        tuple.clear();
+        tuple.putRaw(piece);
+        return tuple;
+    }
+
+    private ByteWriter binary(@Nullable Object[] row) {
         tuple.clear();
         tuple.putShort(row.length);
         for (int i = 0; i < row.length; i++) {
@@ -77,7 +99,7 @@ final class CopyOut implements CopyOutSource {
             TypeBinary.encodeField(columns.get(i).type(), row[i], tuple, format);
         }
         CopyRowSize.count(tuple.length());
-        return tuple.toSlice();
+        return tuple;
     }
 
     @Override

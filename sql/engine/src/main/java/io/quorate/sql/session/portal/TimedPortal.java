@@ -1,6 +1,7 @@
 package io.quorate.sql.session.portal;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Clock;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.sql.api.CopyInSink;
@@ -187,7 +188,7 @@ public final class TimedPortal implements QueryPortal {
         }
 
         @Override
-        public boolean nextWhile(Predicate<ByteSlice> sink) {
+        public boolean nextWhile(Predicate<ByteWriter> sink) {
             return timed(() -> rows.nextWhile(sink));
         }
 
