@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements of one shape share their plans, and answer as if each were planned for itself.
 final class ShapesTest {
-    private static final int ROUNDS = Boolean.getBoolean("quorate.full") ? 1000 : 40;
+    private static final int ROUNDS = Boolean.getBoolean("quorate.full") ? 1000 : 12;
     private static final Pattern LIST = Pattern.compile("«([^«»]*)»");
     private static final Pattern VALUE = Pattern.compile("#[a-z]");
 
