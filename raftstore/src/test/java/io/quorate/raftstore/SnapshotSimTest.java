@@ -90,7 +90,7 @@ class SnapshotSimTest {
     @Test
     void aStoreWhoseLogWasCutShortComesBackAsSomebodyNew() {
         long forgetful = 0;
-        for (long seed = 0; seed < Integer.getInteger("sim.seeds", 3); seed++) {
+        for (long seed = 0; seed < Integer.getInteger("sim.seeds", 5); seed++) {
             try (SimulatedCluster cluster =
                     new SimulatedCluster(seed, FaultSwitches.NONE, ROOMY).withForgetfulLogs()) {
                 cluster.run(FaultPlan.quiet(Duration.ofSeconds(40)));

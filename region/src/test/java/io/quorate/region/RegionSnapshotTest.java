@@ -241,7 +241,11 @@ class RegionSnapshotTest {
             cluster.world().run(env, () -> split(client));
             cluster.awaitLeader(ByteSlice.utf8("x"));
             cluster.world().run(env, () -> write(cluster, client, "some", 10));
+            // A paced follower would put entries of both regions into one record.
+            cluster.awaitSameEverywhere();
+            cluster.world().runFor(Duration.ofMillis(200));
             cluster.world().run(env, () -> write(cluster, client, "x1", "the one that rots"));
+            cluster.awaitSameEverywhere();
             cluster.world().run(env, () -> write(cluster, client, "some more", 10));
             cluster.losePower(AWAY);
             damage(cluster.world().machine(AWAY).disk(), "the one that rots");
