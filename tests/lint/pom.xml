@@ -144,6 +144,7 @@
                 <root>${project.basedir}/../../sql/api/src/test/java</root>
                 <root>${project.basedir}/../../sql/catalog/src/test/java</root>
                 <root>${project.basedir}/../../sql/executor/src/test/java</root>
+                <root>${project.basedir}/../../sql/ddl/src/test/java</root>
                 <root>${project.basedir}/../../sql/engine/src/test/java</root>
                 <root>${project.basedir}/../../pgwire/src/test/java</root>
                 <root>${project.basedir}/../../node/src/test/java</root>

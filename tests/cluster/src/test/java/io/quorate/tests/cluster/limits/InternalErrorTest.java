@@ -40,9 +40,19 @@ final class InternalErrorTest {
     private QuorateNode node;
     private RawClient client;
 
-    private record Bug(String thread, String className, Throwable failure) {
+    private record Bug(String thread, String className, Throwable failure, long lastThreadId) {
+        Bug(String thread, String className, Throwable failure) {
+            this(thread, className, failure, Thread.ofVirtual().unstarted(() -> {}).threadId());
+        }
+
         boolean isHere() {
-            return Thread.currentThread().getName().startsWith(thread)
+            Thread current = Thread.currentThread();
+            // The other parts of a scan that has failed may still be running.
+            boolean isOfEarlierScan =
+                    current.getName().startsWith("run-program")
+                            && current.threadId() < lastThreadId;
+            return !isOfEarlierScan
+                    && current.getName().startsWith(thread)
                     && StackWalker.getInstance()
                             .walk(frames ->
                                     frames.anyMatch(
@@ -105,6 +115,8 @@ final class InternalErrorTest {
     void inPushdown() throws Exception {
         String sql = "SELECT count(*) FROM t WHERE v LIKE '%a_b%c'";
         failsAlone("", "FragmentRun", () -> client.query(sql));
+        // Only a scan of several regions starts threads at once.
+        assertThat(client.query("ALTER TABLE t SPLIT AT (5000), (10000), (15000)")).isEqualTo("ok");
         failsAlone("run-program", "SnapshotReader", () -> client.query(sql));
         assertThat(client.query(sql)).isEqualTo("0");
     }

@@ -66,6 +66,8 @@ class ForwardedCallsTest {
                     """)
     void whatNeedsTheSessionHappensOnceOnTheGateway(String branch, String expected) {
         String function = define(branch, "");
+        // Once the argument has varied, all calls share a plan.
+        shop.ask(call(function, 3));
         for (boolean isInBlock : new boolean[] {false, true}) {
             shop.ask(isInBlock ? "BEGIN" : "ROLLBACK");
             warm(function);
@@ -341,13 +343,13 @@ class ForwardedCallsTest {
         assertThat(shop.failureOf("COMMIT")).isEqualTo("40001");
     }
 
-    /// A function that counts its call, and runs the branch unless its argument is 0.
+    /// A function that counts its call, and runs the branch if its argument is 1 or 2.
     private String define(String branch, String clauses) {
         String name = "counted" + ++functions;
         shop.runElsewhere(
                 """
                 CREATE FUNCTION %s(branch int) RETURNS text LANGUAGE plpgsql %s AS $$BEGIN
-                UPDATE tally SET n = n + 1 WHERE id = 1; IF branch > 0 THEN %s; END IF; RETURN 'plain'; END$$
+                UPDATE tally SET n = n + 1 WHERE id = 1; IF branch IN (1, 2) THEN %s; END IF; RETURN 'plain'; END$$
                 """
                         .formatted(name, clauses, branch));
         return name;

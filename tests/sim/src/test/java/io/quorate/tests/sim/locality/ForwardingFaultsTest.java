@@ -98,7 +98,7 @@ class ForwardingFaultsTest {
         client.runForwarded(INSERT.replace("new", "old"));
         // The third call has the cached plan, and shows which tables the function uses.
         for (int run = 0; run < 3; run++) {
-            client.run(CALLED.replace("new", "old"));
+            client.run(CALLED.replace("new", "old" + run));
         }
         client.runForwarded(CALLED.replace("new", "old"));
     }
