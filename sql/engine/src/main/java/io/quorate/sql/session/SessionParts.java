@@ -257,6 +257,7 @@ final class SessionParts implements AutoCloseable {
             transactions.completion().rollback();
             slots.close();
         } finally {
+            statements.cache().release();
             release();
             workspaces.closeAll();
         }
@@ -265,7 +266,6 @@ final class SessionParts implements AutoCloseable {
     private void release() {
         transactions.locks().close();
         transactions.channels().close();
-        statements.cache().release();
         memory.close();
     }
 }
