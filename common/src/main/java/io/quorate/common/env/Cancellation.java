@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,15 +61,29 @@ public final class Cancellation {
         return ScopedValue.where(WORK, new Work(this, new Turn(env))).call(body::get);
     }
 
+    /// As [#call], but the calling thread's cancellation ends the work too.
+    public <T> T callNested(Env env, Supplier<T> body) {
+        Promise<String> outer = work().cancellation.reason;
+        Consumer<String> forward = this::cancel;
+        outer.whenDone(forward);
+        try {
+            return call(env, body);
+        } finally {
+            outer.removeListener(forward);
+        }
+    }
+
     /// Does work that nothing ends.
     public static void ignore(Runnable body) {
         ScopedValue.where(WORK, UNSTOPPABLE).run(body);
     }
 
-    /// A body for another thread, which ends when the work of the calling one does.
+    /// A body for another thread, which has the [Priority] of the calling one and ends when its work does.
     public static Runnable shared(Env env, Runnable body) {
         Work work = work();
-        return work == UNSTOPPABLE ? body : () -> work.cancellation.run(env, body);
+        Priority priority = Priority.current();
+        Runnable inner = priority == Priority.FOREGROUND ? body : () -> priority.run(body);
+        return work == UNSTOPPABLE ? inner : () -> work.cancellation.run(env, inner);
     }
 
     /// Whether the calling thread's work is to end.

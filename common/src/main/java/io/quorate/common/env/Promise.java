@@ -124,6 +124,15 @@ public final class Promise<T> {
         listener.accept(now);
     }
 
+    void removeListener(Consumer<? super T> listener) {
+        lock.lock();
+        try {
+            listeners.remove(listener);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void park() {
         LockSupport.park(this);
         Check.that(

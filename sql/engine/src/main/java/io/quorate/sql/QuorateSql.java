@@ -52,6 +52,7 @@ import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.slot.SlotKeeper;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.monitor.StatementMonitor;
@@ -244,6 +245,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         memory,
                         files,
                         processors);
+        Jobs jobs = new Jobs(env, regions, processors);
         DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
         Sequences sequences = new Sequences(env, transactions);
         ClusterSessions clusterSessions = new ClusterSessions(env, meta::nodes, new OwnSessions());
@@ -273,6 +275,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         limits,
                         files,
                         stages,
+                        jobs,
                         clusterSessions,
                         locks,
                         new NotificationHub(env, transactions, oracle, meta::nodes),
@@ -415,6 +418,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     public void start() {
         files.clear();
         stages.start();
+        services.jobs().start();
         services.locks().start();
         schemas.start();
         services.sequences().start();
@@ -589,6 +593,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     @Override
     public void close() {
         delegates.close();
+        services.jobs().stop();
         services.plans().budget().close();
         services.notifications().stop();
         services.statistics().stop();

@@ -14,6 +14,7 @@ import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.slot.SlotStore;
+import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
@@ -43,6 +44,7 @@ public record Services(
         ClientLimits limits,
         TemporaryFiles files,
         Stages stages,
+        Jobs jobs,
         ClusterSessions sessions,
         ClusterLocks locks,
         NotificationHub notifications,

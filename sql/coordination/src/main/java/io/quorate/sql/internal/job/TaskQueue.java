@@ -1,0 +1,273 @@
+package io.quorate.sql.internal.job;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Mailbox;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionLocation;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the tasks of one job, a few at a time on each node. A task whose node is lost runs again on another. For the
+/// coordinator's thread, which also runs all callbacks.
+public final class TaskQueue {
+    /// A node that does not answer polls for so long is taken for lost.
+    private static final long SILENCE_NANOS = 10_000_000_000L;
+
+    /// A lost node gets no tasks for so long.
+    private static final long AVOID_NANOS = 30_000_000_000L;
+
+    private static final long RETRY_NANOS = 200_000_000L;
+    private static final int ATTEMPTS_MAX = 10;
+
+    /// What failures of nodes and regions cause.
+    private static final Set<ErrorCode> TRANSIENT =
+            Set.of(
+                    ErrorCode.CANNOT_CONNECT_NOW,
+                    ErrorCode.CONNECTION_FAILURE,
+                    ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN,
+                    ErrorCode.ADMIN_SHUTDOWN);
+
+    private final Env env;
+    private final TaskHost host;
+    private final RegionClient regions;
+    private final long job;
+    private final Map<NodeId, Worker> workers = new TreeMap<>();
+    private final Mailbox<Ended> ended = new Mailbox<>();
+    private long started;
+    private int running;
+
+    /// Takes the output of a task, and may submit more.
+    public interface Callback<O> {
+        void done(NodeId node, O output);
+    }
+
+    /// Takes the output of a task over a key range.
+    public interface RangeCallback<O> {
+        /// Returns the first key that the task has not handled, from which another one continues; null if none is left.
+        @Nullable ByteSlice done(NodeId node, KeyRange range, O output);
+    }
+
+    /// @param place gives the preferred node; asked again for each attempt
+    private record Pending(
+            String type,
+            Supplier<NodeId> place,
+            Supplier<ByteSlice> input,
+            Callback<ByteSlice> callback,
+            int failures) {}
+
+    private record Ended(Worker worker, Pending task, TaskReply reply) {}
+
+    private static final class Worker {
+        private final NodeId node;
+        private final Deque<Pending> waiting = new ArrayDeque<>();
+        private volatile int width;
+        private int running;
+        private @Nullable Long lostNanos;
+
+        Worker(NodeId node, int width) {
+            this.node = node;
+            this.width = width;
+        }
+    }
+
+    TaskQueue(Env env, TaskHost host, RegionClient regions, long job) {
+        this.env = env;
+        this.host = host;
+        this.regions = regions;
+        this.job = job;
+    }
+
+    /// Adds a task. It runs on this node if its place is lost, and during a rolling upgrade.
+    ///
+    /// @param input asked when an attempt starts
+    public <I, O> void submit(
+            TaskType<I, O> type, Supplier<NodeId> place, Supplier<I> input, Callback<O> callback) {
+        enqueue(
+                new Pending(
+                        type.name(),
+                        place,
+                        () -> Codecs.encode(type.inputs(), input.get()),
+                        (node, output) ->
+                                callback.done(node, Codecs.decode(type.outputs(), output)),
+                        0));
+    }
+
+    /// Adds a task for each region of a range, on that region's leader. Regions may split and move before it runs.
+    public <I, O> void submitRange(
+            TaskType<I, O> type,
+            KeyRange range,
+            Function<KeyRange, I> input,
+            RangeCallback<O> callback) {
+        if (range.isEmpty()) {
+            return;
+        }
+        ByteSlice start = range.start();
+        List<KeyRange> parts = new ArrayList<>();
+        for (RegionLocation location : regions.askLeadersOf(range)) {
+            ByteSlice boundary = location.region().range().start();
+            if (boundary.compareTo(start) > 0 && range.contains(boundary)) {
+                parts.add(new KeyRange(start, boundary));
+                start = boundary;
+            }
+        }
+        parts.add(new KeyRange(start, range.end()));
+        for (KeyRange part : parts) {
+            submit(
+                    type,
+                    () -> leaderOf(part),
+                    () -> input.apply(part),
+                    (node, output) -> {
+                        ByteSlice next = callback.done(node, part, output);
+                        if (next != null) {
+                            submitRange(type, new KeyRange(next, part.end()), input, callback);
+                        }
+                    });
+        }
+    }
+
+    /// The leader of a range's first region as far as known, or else one of its replicas that is not lost.
+    public NodeId leaderOf(KeyRange range) {
+        RegionLocation location = regions.locationsOf(range).getFirst();
+        NodeId leader = location.leader();
+        return leader != null && !isLost(leader)
+                ? leader
+                : location.region().replicas().stream()
+                        .filter(node -> !isLost(node))
+                        .findFirst()
+                        .orElse(env.node());
+    }
+
+    /// Runs the submitted tasks, and those that their callbacks submit. Throws the first error of a task that another
+    /// attempt would not mend; the job must then end.
+    public void awaitAll() {
+        List<Ended> batch = new ArrayList<>();
+        for (dispatch(); running > 0; dispatch()) {
+            // A cancel ends the polls, which then post here.
+            ended.drain(env, batch, Integer.MAX_VALUE, SILENCE_NANOS);
+            Cancellation.check();
+            batch.forEach(this::finish);
+            batch.clear();
+        }
+    }
+
+    /// The nodes that may hold tasks or resources of the job.
+    Set<NodeId> nodes() {
+        return workers.keySet();
+    }
+
+    private void enqueue(Pending task) {
+        NodeId wanted = ClusterFeature.JOBS.isActive(env) ? task.place().get() : env.node();
+        workers.computeIfAbsent(
+                        isLost(wanted) ? env.node() : wanted,
+                        node -> new Worker(node, host.width()))
+                .waiting
+                .add(task);
+    }
+
+    private boolean isLost(NodeId node) {
+        Worker worker = workers.get(node);
+        return worker != null
+                && worker.lostNanos != null
+                && env.clock().nanos() - worker.lostNanos < AVOID_NANOS;
+    }
+
+    private void dispatch() {
+        for (Worker worker : workers.values()) {
+            while (worker.running < worker.width && !worker.waiting.isEmpty()) {
+                Pending task = worker.waiting.removeFirst();
+                TaskRequest.Start start =
+                        new TaskRequest.Start(job, ++started, task.type(), task.input().get());
+                worker.running++;
+                running++;
+                env.tasks()
+                        .start(
+                                "job-poll",
+                                Cancellation.shared(env, () -> attempt(worker, task, start)));
+            }
+        }
+    }
+
+    private void attempt(Worker worker, Pending task, TaskRequest.Start start) {
+        TaskReply reply = new TaskReply.Unknown();
+        try {
+            if (task.failures() > 0) {
+                Cancellation.sleep(env, RETRY_NANOS * task.failures());
+            }
+            reply = poll(worker, start);
+        } finally {
+            ended.post(new Ended(worker, task, reply));
+        }
+    }
+
+    private TaskReply poll(Worker worker, TaskRequest.Start start) {
+        TaskRequest request = start;
+        long heardNanos = env.clock().nanos();
+        while (!Cancellation.isWanted() && env.clock().nanos() - heardNanos < SILENCE_NANOS) {
+            switch (host.call(worker.node, request)) {
+                case CallResult.Answered<TaskReply>(TaskReply.Running(int width)) -> {
+                    worker.width = width;
+                    heardNanos = env.clock().nanos();
+                }
+                case CallResult.Answered<TaskReply>(TaskReply reply) -> {
+                    return reply;
+                }
+                case CallResult.NotSent<TaskReply> _ -> {
+                    return new TaskReply.Unknown();
+                }
+                case CallResult.NoAnswer<TaskReply> _ -> Cancellation.sleep(env, RETRY_NANOS);
+            }
+            request = new TaskRequest.Poll(job, start.task());
+        }
+        return new TaskReply.Unknown();
+    }
+
+    private void finish(Ended end) {
+        Worker worker = end.worker();
+        Pending task = end.task();
+        worker.running--;
+        running--;
+        if (end.reply() instanceof TaskReply.Done(int width, ByteSlice output)) {
+            worker.width = width;
+            task.callback().done(worker.node, output);
+            return;
+        }
+        QuorateException error =
+                end.reply() instanceof TaskReply.Failed failed
+                        ? failed.error()
+                        : new QuorateException(
+                                ErrorCode.CONNECTION_FAILURE,
+                                "node " + worker.node.value() + " lost a task of job " + job);
+        if (!TRANSIENT.contains(error.code()) || task.failures() + 1 == ATTEMPTS_MAX) {
+            throw error;
+        }
+        env.metrics().counter("quorate_sql_job_task_retries_total").increment();
+        worker.lostNanos = env.clock().nanos();
+        List<Pending> moved = List.copyOf(worker.waiting);
+        worker.waiting.clear();
+        enqueue(
+                new Pending(
+                        task.type(),
+                        task.place(),
+                        task.input(),
+                        task.callback(),
+                        task.failures() + 1));
+        moved.forEach(this::enqueue);
+    }
+}
