@@ -58,6 +58,7 @@
     <netty.version>4.2.21.Final</netty.version>
     <datasketches.version>9.0.0</datasketches.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
     <hikari.version>7.1.0</hikari.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -147,6 +148,7 @@
       <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-linq4j</artifactId><version>${calcite.version}</version></dependency>
       <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId><version>${datasketches.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
       <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikari.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>

@@ -18,10 +18,11 @@
         <exclusion><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId></exclusion>
       </exclusions>
     </dependency>
-    <!-- The application shares the driver and the logging API. RocksDB's native code refers to its classes by name. -->
+    <!-- The application shares the driver and the logging API. The native code of RocksDB and zstd refers to their classes by name. -->
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
   </dependencies>
 
   <build>
@@ -42,7 +43,7 @@
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeGroupIds>io.quorate,org.postgresql,org.slf4j,org.rocksdb</excludeGroupIds>
+              <excludeGroupIds>io.quorate,org.postgresql,org.slf4j,org.rocksdb,com.github.luben</excludeGroupIds>
               <includes>META-INF/*LICENSE*,META-INF/*NOTICE*</includes>
               <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
               <outputDirectory>${project.build.outputDirectory}/META-INF/licenses</outputDirectory>
@@ -72,6 +73,7 @@
                   <exclude>org.postgresql:*</exclude>
                   <exclude>org.slf4j:*</exclude>
                   <exclude>org.rocksdb:*</exclude>
+                  <exclude>com.github.luben:*</exclude>
                   <!-- Annotations. -->
                   <exclude>org.jspecify:*</exclude>
                   <exclude>org.apiguardian:*</exclude>

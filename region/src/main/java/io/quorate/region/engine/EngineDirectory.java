@@ -1,5 +1,6 @@
 package io.quorate.region.engine;
 
+import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.env.MachineDisk;
 import io.quorate.common.env.PrivateFiles;
 import io.quorate.common.error.ErrorCode;
@@ -147,6 +148,7 @@ public final class EngineDirectory {
                             "Build the tarball on this platform, or with -Dplatform (see docs/install.md).");
         }
         RocksDB.loadLibrary();
+        BlockCompression.loadLibrary(directory);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, LIBRARY_FILES)) {
             for (Path file : files) {
                 Files.deleteIfExists(file);
