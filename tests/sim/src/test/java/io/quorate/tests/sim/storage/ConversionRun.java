@@ -13,6 +13,7 @@ import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.region.SplitConfig;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.region.layout.LayoutConverter;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.server.recovery.Recovery;
@@ -295,7 +296,8 @@ final class ConversionRun implements AutoCloseable {
                 (_, method, arguments) -> {
                     if (method.getName().equals("backlog")
                             && pauseAt != null
-                            && hasConverted(store, pauseAt)) {
+                            && hasConverted(store, pauseAt)
+                            && isCalledByConverter()) {
                         return Double.MIN_VALUE;
                     }
                     if (method.getName().equals("bulkLoad") && isHalfConverted(store)) {
@@ -308,6 +310,14 @@ final class ConversionRun implements AutoCloseable {
                         StorageEngine.class.getClassLoader(),
                         new Class<?>[] {StorageEngine.class},
                         handler);
+    }
+
+    /// A backlog that the whole store saw would also stop its merges.
+    private static boolean isCalledByConverter() {
+        return StackWalker.getInstance()
+                .walk(frames ->
+                        frames.anyMatch(frame ->
+                                frame.getClassName().equals(LayoutConverter.class.getName())));
     }
 
     private static boolean hasConverted(StorageEngine store, ByteSlice key) {
