@@ -128,8 +128,7 @@ public final class CachedPlans {
         }
     }
 
-    /// Null where no plan is known, and where a literal is refused by its type: the error is that of whoever
-    /// plans the statement.
+    /// Null if no plan is cached, or a literal is invalid for its type. Planning then reports the error.
     private @Nullable StatementHandle handle(
             String sql, int[] declared, @Nullable CachedPlan known) {
         // Literals that are parameters of the plan would be subject to plan_cache_mode.

@@ -6,7 +6,7 @@ import java.time.Month;
 import java.time.Year;
 
 /// Reads dates and timestamps in the forms that programs write, `2004-10-19`, `2004-10-19T10:23:54Z` and
-/// `2004-10-19 10:23:54.5+02`, which mean the same under every `DateStyle`. Every other text, mistakes
+/// `2004-10-19 10:23:54.5+02`, which mean the same under every `DateStyle`. Every other text, invalid ones
 /// included, is [DateTimeParser]'s.
 final class IsoDateTime {
     /// What no date and no timestamp is.
