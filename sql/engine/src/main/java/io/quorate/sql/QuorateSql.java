@@ -54,6 +54,7 @@ import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.lock.ClusterLocks;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.monitor.ClusterEvents;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
@@ -87,6 +88,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -221,6 +223,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                                 EventsView.of(events)),
                         replicationSlots::all);
         ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
+        Supplier<SessionLocks> backgroundLocks =
+                () -> locks.open(freeProcessId(), () -> 0, () -> {});
         schemas =
                 new SchemaManager(
                         env,
@@ -228,7 +232,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         oracle,
                         meta,
                         new CatalogStore(system.views()),
-                        () -> locks.open(freeProcessId(), () -> 0, () -> {}));
+                        backgroundLocks);
         files = new TemporaryFiles(env.disk(), env.metrics());
         env.metrics().gauge("quorate_sql_query_memory_bytes", memory::heldBytes);
         env.metrics().gauge("quorate_sql_client_memory_bytes", limits.heap().clients()::heldBytes);
@@ -245,7 +249,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         memory,
                         files,
                         processors);
-        Jobs jobs = new Jobs(env, regions, processors);
+        Jobs jobs = new Jobs(env, regions, processors, transactions, meta::nodes, backgroundLocks);
         DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
         Sequences sequences = new Sequences(env, transactions);
         ClusterSessions clusterSessions = new ClusterSessions(env, meta::nodes, new OwnSessions());
@@ -404,6 +408,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                 .hasPrivilegesOf(RoleDirectory.MONITOR);
     }
 
+    /// For Quorate's own modules. Its type is internal, so any release may change it.
+    public Jobs jobs() {
+        return services.jobs();
+    }
+
     /// The recent events of all nodes that answer, newest first. Needs no majority.
     public List<Event> clusterEvents() {
         return events.all();
@@ -424,10 +433,14 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         services.sequences().start();
         services.statistics().start();
         delegates.start();
-        BackgroundUpgrade partitions =
-                new BackgroundUpgrade(
-                        schemas, services.locks(), services.statistics(), new UpgradeSessions());
-        new JobResumer(schemas, this::resumeIndexJobs, partitions::look).start();
+        jobs().schedule(
+                        new BackgroundUpgrade(
+                                schemas,
+                                services.locks(),
+                                services.statistics(),
+                                jobs(),
+                                new UpgradeSessions()));
+        jobs().schedule(new JobResumer(schemas, this::resumeIndexJobs));
     }
 
     /// Gives the first superuser a password before anybody logs in on this node.

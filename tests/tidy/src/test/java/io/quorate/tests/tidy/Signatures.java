@@ -103,6 +103,17 @@ record Signatures(SortedMap<String, SortedSet<String>> facts) {
         return new Signatures(facts);
     }
 
+    /// Without the members that name an internal type, which a new release does not promise.
+    Signatures withoutInternalMembers() {
+        SortedMap<String, SortedSet<String>> kept = new TreeMap<>();
+        facts.forEach((type, its) -> {
+            SortedSet<String> promised = new TreeSet<>(its);
+            promised.removeIf(fact -> fact.contains("/internal/") && !fact.startsWith(ABSTRACT));
+            kept.put(type, promised);
+        });
+        return new Signatures(kept);
+    }
+
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         facts.forEach((type, its) -> {

@@ -102,7 +102,9 @@ class SignaturesTest {
     @Test
     @EnabledIfSystemProperty(named = "quorate.checkout", matches = ".+")
     void aReleaseIsRecorded() throws IOException {
-        Signatures release = Signatures.ofCheckout(Path.of(System.getProperty("quorate.checkout")));
+        Signatures release =
+                Signatures.ofCheckout(Path.of(System.getProperty("quorate.checkout")))
+                        .withoutInternalMembers();
         Path file = RECORDED.resolve(System.getProperty("quorate.record") + ".txt");
         Files.write(file, release.lines());
         assertThat(Signatures.parse(Files.readAllLines(file))).isEqualTo(release);

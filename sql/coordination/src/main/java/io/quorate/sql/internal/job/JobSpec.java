@@ -1,5 +1,7 @@
 package io.quorate.sql.internal.job;
 
+import java.util.Locale;
+
 /// What a job does, and for whom.
 ///
 /// @param description names the objects; holds no secret
@@ -13,6 +15,10 @@ public record JobSpec(Kind kind, String description, long database, long role) {
         ANALYZE,
         BACKUP,
         RESTORE,
-        CONVERSION
+        CONVERSION;
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        }
     }
 }

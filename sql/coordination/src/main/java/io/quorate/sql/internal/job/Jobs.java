@@ -4,20 +4,48 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.txn.internal.NodeTransactions;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A node's part in the jobs of the cluster: it coordinates some, and runs tasks of any.
 public final class Jobs {
+    private static final Logger log = LoggerFactory.getLogger(Jobs.class);
+
+    /// The SQLSTATEs after which a job may be resumed begin with these: connections, conflicts, resources, shutdowns, I/O.
+    private static final List<String> RESUMABLE = List.of("08", "40", "53", "57P", "58");
+
     private final Env env;
     private final RegionClient regions;
     private final TaskHost host;
+    private final JobStore store;
+    private final JobRegistry registry;
+    private final Supplier<SessionLocks> locks;
+    private final List<JobScheduler> schedulers = new CopyOnWriteArrayList<>();
 
     /// @param processors how many tasks of one job run here at once
-    public Jobs(Env env, RegionClient regions, int processors) {
+    /// @param locks opens locks that belong to no session
+    public Jobs(
+            Env env,
+            RegionClient regions,
+            int processors,
+            NodeTransactions transactions,
+            Supplier<List<NodeId>> nodes,
+            Supplier<SessionLocks> locks) {
         this.env = env;
         this.regions = regions;
+        this.locks = locks;
+        store = new JobStore(env, transactions);
+        registry = new JobRegistry(env, nodes);
         host = new TaskHost(env, Math.max(1, processors));
     }
 
@@ -28,30 +56,101 @@ public final class Jobs {
 
     public void start() {
         host.start();
+        registry.start();
     }
 
     public void stop() {
+        registry.abandonAll("the node is stopping");
+        schedulers.forEach(JobScheduler::stop);
         host.stop();
+    }
+
+    /// Runs a source's due work from now on, until the result is run or the node stops.
+    public Runnable schedule(JobSource source) {
+        JobScheduler scheduler = new JobScheduler(env, source, store, locks);
+        schedulers.add(scheduler);
+        scheduler.start();
+        return () -> {
+            if (schedulers.remove(scheduler)) {
+                scheduler.stop();
+            }
+        };
+    }
+
+    public JobRegistry registry() {
+        return registry;
     }
 
     /// Runs a job on the calling thread at bulk priority, and throws what its body throws. A cancel of the caller's work
     /// ends it. On return its tasks on this node have ended, and those on other nodes are being cancelled.
+    /// An [abandoned][Job#isAbandoned] job ends with CANNOT_CONNECT_NOW.
     public <T> T run(JobSpec spec, Function<Job, T> body) {
         long id = env.random().nextLong() >>> 11;
         HostedJob hosted = host.open(id, env.node());
-        Job job = new Job(id, spec, new TaskQueue(env, host, regions, id), hosted.resources());
-        Cancellation cancellation = new Cancellation();
+        Job job =
+                new Job(
+                        env,
+                        store,
+                        id,
+                        spec,
+                        new TaskQueue(env, host, regions, id),
+                        hosted.resources());
+        registry.add(job);
+        DueRun.adopt(job);
+        Throwable failure = null;
         try {
-            return cancellation.callNested(env, () -> Priority.BULK.call(() -> body.apply(job)));
+            return call(job, body);
+        } catch (RuntimeException | Error thrown) {
+            failure = thrown;
+            throw thrown;
         } finally {
-            cancellation.cancel("the job has ended");
-            for (NodeId node : job.tasks().nodes()) {
-                if (!node.equals(env.node())) {
-                    env.tasks().start("job-end", () -> host.call(node, new TaskRequest.End(id)));
+            try {
+                endTasks(job, hosted);
+                if (!job.checkpoints().isEmpty() && !isResumable(job, failure)) {
+                    Cancellation.seeThrough(env, "job-cleanup", () -> deleteCheckpoints(job));
                 }
+            } finally {
+                registry.end(job.endStatus(failure));
             }
-            hosted.end();
-            hosted.released().await();
+        }
+    }
+
+    private <T> T call(Job job, Function<Job, T> body) {
+        try {
+            return job.cancellation()
+                    .callNested(env, () -> Priority.BULK.call(() -> body.apply(job)));
+        } catch (QuorateException error) {
+            throw job.isAbandoned() && error.code() == ErrorCode.QUERY_CANCELED
+                    ? new QuorateException(ErrorCode.CANNOT_CONNECT_NOW, error.message(), error)
+                    : error;
+        }
+    }
+
+    private void endTasks(Job job, HostedJob hosted) {
+        job.cancellation().cancel("the job has ended");
+        for (NodeId node : job.tasks().nodes()) {
+            if (!node.equals(env.node())) {
+                env.tasks().start("job-end", () -> host.call(node, new TaskRequest.End(job.id())));
+            }
+        }
+        hosted.end();
+        hosted.released().await();
+    }
+
+    private static boolean isResumable(Job job, @Nullable Throwable failure) {
+        return job.isAbandoned()
+                || (failure instanceof QuorateException error
+                        && RESUMABLE.stream().anyMatch(error.sqlState()::startsWith));
+    }
+
+    private static void deleteCheckpoints(Job job) {
+        try {
+            job.checkpoints().forEach(Checkpoint::delete);
+        } catch (QuorateException error) {
+            log.info(
+                    "checkpoint is left to expire job={} reason=\"{}\"",
+                    JobStatus.numberOf(job.id()),
+                    error.message());
         }
     }
 

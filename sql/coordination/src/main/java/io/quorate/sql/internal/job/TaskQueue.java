@@ -50,6 +50,7 @@ public final class TaskQueue {
     private final long job;
     private final Map<NodeId, Worker> workers = new TreeMap<>();
     private final Mailbox<Ended> ended = new Mailbox<>();
+    private volatile List<NodeId> busyNodes = List.of();
     private long started;
     private int running;
 
@@ -172,6 +173,11 @@ public final class TaskQueue {
         return workers.keySet();
     }
 
+    /// The nodes that run tasks now. From any thread.
+    List<NodeId> busyNodes() {
+        return busyNodes;
+    }
+
     private void enqueue(Pending task) {
         NodeId wanted = ClusterFeature.JOBS.isActive(env) ? task.place().get() : env.node();
         workers.computeIfAbsent(
@@ -202,6 +208,11 @@ public final class TaskQueue {
                                 Cancellation.shared(env, () -> attempt(worker, task, start)));
             }
         }
+        busyNodes =
+                workers.values().stream()
+                        .filter(worker -> worker.running > 0)
+                        .map(worker -> worker.node)
+                        .toList();
     }
 
     private void attempt(Worker worker, Pending task, TaskRequest.Start start) {
@@ -253,7 +264,10 @@ public final class TaskQueue {
                         ? failed.error()
                         : new QuorateException(
                                 ErrorCode.CONNECTION_FAILURE,
-                                "node " + worker.node.value() + " lost a task of job " + job);
+                                "node "
+                                        + worker.node.value()
+                                        + " lost a task of job "
+                                        + JobStatus.numberOf(job));
         if (!TRANSIENT.contains(error.code()) || task.failures() + 1 == ATTEMPTS_MAX) {
             throw error;
         }

@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl.legacy;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
@@ -18,6 +19,9 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.internal.job.JobSource;
+import io.quorate.sql.internal.job.JobSpec;
+import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockTag;
@@ -37,7 +41,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// An attempt keeps the table's writers out, so it yields to the application. It does not begin beside an old transaction,
 /// never causes a deadlock error, and is cancelled once it has made another session wait for [#STALL_NANOS_MAX].
-public final class BackgroundUpgrade {
+public final class BackgroundUpgrade implements JobSource {
     private static final Logger log = LoggerFactory.getLogger(BackgroundUpgrade.class);
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long STALL_NANOS_MAX = 2 * SECOND_NANOS;
@@ -61,12 +65,12 @@ public final class BackgroundUpgrade {
     private final ClusterLocks locks;
     private final StatisticsKeeper statistics;
     private final Sessions sessions;
+    private final Jobs jobs;
 
-    /// By oid. Owned by the attempt while one runs, and otherwise by the caller of [#look].
+    /// By oid. Owned by the scheduler's thread.
     private final Map<Long, Pending> pending = new TreeMap<>();
 
     private long seenVersion = -1;
-    private volatile boolean isRunning;
 
     /// What the upgrade needs of the SQL engine.
     public interface Sessions {
@@ -90,7 +94,7 @@ public final class BackgroundUpgrade {
     private static final class Pending {
         final TableDescriptor table;
         final long sinceNanos;
-        long dueNanos;
+        volatile long dueNanos;
         long pauseNanos = PAUSE_NANOS_MIN;
         @Nullable String reported;
 
@@ -105,7 +109,9 @@ public final class BackgroundUpgrade {
             SchemaManager schemas,
             ClusterLocks locks,
             StatisticsKeeper statistics,
+            Jobs jobs,
             Sessions sessions) {
+        this.jobs = jobs;
         this.env = schemas.env();
         this.schemas = schemas;
         this.locks = locks;
@@ -113,12 +119,14 @@ public final class BackgroundUpgrade {
         this.sessions = sessions;
     }
 
-    /// Starts an attempt on the table that has been due longest, unless one runs. Does not wait.
-    public void look(Catalog catalog) {
-        if (isRunning
+    /// The table that has been due longest comes first.
+    @Override
+    public List<Due> due() {
+        Catalog catalog = schemas.leases().current();
+        if (catalog == null
                 || !ClusterFeature.AUTOMATIC_PARTITION_UPGRADE.isActive(env)
                 || !locks.isHost()) {
-            return;
+            return List.of();
         }
         long now = env.clock().nanos();
         if (catalog.version() != seenVersion) {
@@ -130,10 +138,11 @@ public final class BackgroundUpgrade {
                 }
             }
         }
-        pending.values().stream()
+        return pending.values().stream()
                 .filter(each -> each.dueNanos - now <= 0)
-                .min(Comparator.comparingLong(each -> each.dueNanos - now))
-                .ifPresent(next -> start(next, catalog));
+                .sorted(Comparator.comparingLong(each -> each.dueNanos - now))
+                .map(next -> new Due("partitions " + next.table.oid(), () -> run(next)))
+                .toList();
     }
 
     private static boolean isCurrent(TableDescriptor table, Catalog catalog) {
@@ -141,25 +150,20 @@ public final class BackgroundUpgrade {
         return now != null && now.version() == table.version();
     }
 
-    private void start(Pending next, Catalog catalog) {
+    private void run(Pending next) {
+        Catalog catalog = schemas.catalog();
+        if (!isCurrent(next.table, catalog) || next.dueNanos - env.clock().nanos() > 0) {
+            return;
+        }
         Schema schema = catalog.schema(catalog.databaseOfTable(next.table.oid(), Catalog.SHARED));
-        isRunning = true;
-        env.tasks()
-                .start(
-                        "partition-upgrade",
-                        () -> {
-                            try {
-                                if (!env.tasks()
-                                        .attempt(
-                                                "partition-upgrade", () -> attempt(next, schema))) {
-                                    next.pauseNanos = PAUSE_NANOS_MAX;
-                                    report(next, schema, "an internal error, see the log");
-                                }
-                            } finally {
-                                next.dueNanos = env.clock().nanos() + next.pauseNanos;
-                                isRunning = false;
-                            }
-                        });
+        try {
+            if (!env.tasks().attempt("partition-upgrade", () -> attempt(next, schema))) {
+                next.pauseNanos = PAUSE_NANOS_MAX;
+                report(next, schema, "an internal error, see the log");
+            }
+        } finally {
+            next.dueNanos = env.clock().nanos() + next.pauseNanos;
+        }
     }
 
     private void attempt(Pending next, Schema schema) {
@@ -169,7 +173,17 @@ public final class BackgroundUpgrade {
             // afterwards.
             if (sessions.oldestTransactionMicros(schema.databaseOid()) < OLD_TRANSACTION_MICROS) {
                 requireSpace(next.table, schema);
-                convert(next.table, schema);
+                jobs.run(
+                        new JobSpec(
+                                JobSpec.Kind.CONVERSION,
+                                "partitions of " + next.table.schema() + "." + next.table.name(),
+                                schema.databaseOid(),
+                                0),
+                        job -> {
+                            job.report("copying rows", 0, 0);
+                            convert(next.table, schema);
+                            return true;
+                        });
                 return;
             }
         } catch (QuorateException error) {
@@ -218,7 +232,9 @@ public final class BackgroundUpgrade {
                     schema.databaseOid(),
                     session ->
                             env.tasks()
-                                    .start("partition-upgrade-watch", () -> watch(session, ended)),
+                                    .start(
+                                            "partition-upgrade-watch",
+                                            Cancellation.shared(env, () -> watch(session, ended))),
                     session -> PartitionUpgrade.runUnattended(table.oid(), session));
         } finally {
             ended.complete(true);
@@ -235,16 +251,23 @@ public final class BackgroundUpgrade {
         }
     }
 
-    /// Cancels the session when the node stops, or some time after the first other session has waited for it.
+    /// Cancels the session with its job, or some time after the first other session has waited for it.
     private void watch(Session session, Promise<Boolean> ended) {
-        while (!schemas.isStopped() && !blocksAnother(session.processId())) {
-            if (ended.await(env, WATCH_NANOS) != null) {
-                return;
+        try {
+            while (!blocksAnother(session.processId())) {
+                if (ended.await(env, WATCH_NANOS) != null) {
+                    return;
+                }
+            }
+            ended.await(env, STALL_NANOS_MAX - WATCH_NANOS);
+        } catch (QuorateException error) {
+            if (!Cancellation.isCauseOf(error)) {
+                throw error;
             }
         }
-        long graceNanos = schemas.isStopped() ? 0 : STALL_NANOS_MAX - WATCH_NANOS;
-        for (long nanos = graceNanos; ended.await(env, nanos) == null; nanos = WATCH_NANOS) {
+        while (!ended.isDone()) {
             session.cancel();
+            env.tasks().sleepNanos(WATCH_NANOS);
         }
     }
 

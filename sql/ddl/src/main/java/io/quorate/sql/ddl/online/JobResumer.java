@@ -1,106 +1,70 @@
 package io.quorate.sql.ddl.online;
 
-import io.quorate.common.env.Cancellation;
-import io.quorate.common.env.Env;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.ddl.schema.SchemaManager;
-import io.quorate.sql.lock.SessionLocks.Scope;
+import io.quorate.sql.internal.job.JobSource;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.LockTag;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.ArrayList;
+import java.util.List;
 
-/// Finds index jobs whose node has died: the index is unfinished, and nobody holds the job's lock on its
-/// table. Every node looks, and the first to get the lock continues the job.
-public final class JobResumer {
-    private static final Logger log = LoggerFactory.getLogger(JobResumer.class);
-    private static final long LOOK_NANOS = 1_000_000_000L;
+/// The index jobs whose node has died: the index is unfinished, and nobody holds the job's lock on its table. That lock
+/// also keeps out nodes of 0.3.0, which have no scheduler.
+public final class JobResumer implements JobSource {
+    private static final int PARALLELISM = 4;
 
-    private final Env env;
     private final SchemaManager schemas;
     private final Runner runner;
-    private final Consumer<Catalog> otherJobs;
-    private final Set<Long> running = ConcurrentHashMap.newKeySet();
-    private long finishedVersion = -1; // owned by the loop
+
+    /// Owned by the scheduler's thread, as is `due`.
+    private long seenVersion = -1;
+
+    private List<Due> due = List.of();
 
     /// Calls [ConcurrentIndexes#resume] in a new session of the database.
     public interface Runner {
         void resume(long database, long table);
     }
 
-    /// @param otherJobs starts the other work that a catalog calls for. Called at each look; must not wait
-    public JobResumer(SchemaManager schemas, Runner runner, Consumer<Catalog> otherJobs) {
-        this.otherJobs = otherJobs;
-        this.env = schemas.env();
+    public JobResumer(SchemaManager schemas, Runner runner) {
         this.schemas = schemas;
         this.runner = runner;
     }
 
-    /// Runs until the schema manager stops.
-    public void start() {
-        env.tasks()
-                .start(
-                        "index-jobs",
-                        () -> {
-                            while (!schemas.isStopped()) {
-                                env.tasks().attempt("index-jobs", this::look);
-                                Cancellation.sleep(env, LOOK_NANOS);
-                            }
-                        });
-    }
-
-    private void look() {
+    @Override
+    public List<Due> due() {
         Catalog catalog = schemas.leases().current();
-        if (catalog == null) {
-            return;
-        }
-        otherJobs.accept(catalog);
-        if (catalog.version() == finishedVersion) {
-            return;
-        }
-        boolean isFinished = true;
-        for (TableDescriptor table : catalog.tables()) {
-            if (!table.secondary().stream().allMatch(IndexDescriptor::isValid)) {
-                isFinished = false;
+        if (catalog != null && catalog.version() != seenVersion) {
+            seenVersion = catalog.version();
+            due = new ArrayList<>();
+            for (TableDescriptor table : catalog.tables()) {
                 long database = catalog.databaseOfTable(table.oid(), Catalog.SHARED);
-                if (running.add(table.oid())) {
-                    env.tasks()
-                            .start(
-                                    "index-job",
-                                    () ->
-                                            env.tasks()
-                                                    .attempt(
-                                                            "index-job",
-                                                            () -> resume(database, table)));
-                }
+                table.secondary().stream()
+                        .filter(index -> !index.isValid())
+                        .findFirst()
+                        .ifPresent(index ->
+                                due.add(
+                                        new Due(
+                                                "index " + index.oid(),
+                                                () -> resume(database, table.oid()))));
             }
         }
-        finishedVersion = isFinished ? catalog.version() : -1;
+        return due;
     }
 
-    private void resume(long database, TableDescriptor table) {
-        try {
-            schemas.inBackground(publisher -> {
-                LockTag tag = LockTag.relation(table.oid());
-                if (publisher.locks().tryLock(tag, IndexJob.LOCK, Scope.SESSION)) {
-                    publisher.locks().unlock(tag, IndexJob.LOCK);
-                    runner.resume(database, table.oid());
-                }
-            });
-        } catch (QuorateException error) {
-            log.warn(
-                    "resumed index job failed table={} sqlstate={} reason=\"{}\" detail=\"{}\"",
-                    table.name(),
-                    error.code().sqlState(),
-                    error.message(),
-                    error.detail());
-        } finally {
-            running.remove(table.oid());
-        }
+    @Override
+    public int parallelism() {
+        return PARALLELISM;
+    }
+
+    private void resume(long database, long table) {
+        schemas.inBackground(publisher -> {
+            LockTag tag = LockTag.relation(table);
+            if (publisher.locks().tryLock(tag, IndexJob.LOCK, SessionLocks.Scope.SESSION)) {
+                publisher.locks().unlock(tag, IndexJob.LOCK);
+                runner.resume(database, table);
+            }
+        });
     }
 }

@@ -1,0 +1,187 @@
+package io.quorate.sql.internal.job;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.NodeTransactions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The stored state of jobs: checkpoints under `jc`, and pauses after a cancel under `jp`. It stores nothing before
+/// [ClusterFeature#JOBS]. Each row expires, so that work which is never due again leaves nothing behind.
+final class JobStore {
+    private static final KeyRange ROWS = KeyRange.prefix(ByteSlice.utf8("j"));
+    private static final Duration CHECKPOINT_LIFETIME = Duration.ofDays(7);
+    private static final int ATTEMPTS_MAX = 5;
+    private static final Codec<Row> CODEC = Codecs.versioned(1, Row.class);
+    private static final TransactionOptions OPTIONS =
+            new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, false, false, 0);
+
+    private final Env env;
+    private final NodeTransactions transactions;
+
+    /// @param expiryMillis by the oracle's time
+    /// @param owner the id of the job that may change it
+    record Row(long expiryMillis, @Fixed long owner, ByteSlice content) {}
+
+    JobStore(Env env, NodeTransactions transactions) {
+        this.env = env;
+        this.transactions = transactions;
+    }
+
+    boolean isActive() {
+        return ClusterFeature.JOBS.isActive(env);
+    }
+
+    Duration pauseLeft(String key) {
+        if (!isActive()) {
+            return Duration.ZERO;
+        }
+        return call(transaction -> {
+            Row row = read(transaction, pauseKey(key));
+            return Duration.ofMillis(
+                    row == null
+                            ? 0
+                            : Math.max(0, row.expiryMillis() - transaction.start().millis()));
+        });
+    }
+
+    void pause(String key, Duration duration) {
+        if (isActive()) {
+            run(transaction -> {
+                deleteExpired(transaction);
+                write(transaction, pauseKey(key), duration, 0, ByteSlice.EMPTY);
+            });
+        }
+    }
+
+    /// Makes a job the owner of a checkpoint, and returns its content, which is empty for a new one.
+    ByteSlice claim(String key, long job) {
+        return call(transaction -> {
+            Row row = read(transaction, checkpointKey(key));
+            ByteSlice content = row == null ? ByteSlice.EMPTY : row.content();
+            deleteExpired(transaction);
+            write(transaction, checkpointKey(key), CHECKPOINT_LIFETIME, job, content);
+            return content;
+        });
+    }
+
+    /// False if the job does not own the checkpoint.
+    boolean save(String key, long job, ByteSlice content) {
+        return call(transaction -> {
+            boolean isOwner = isOwner(transaction, key, job);
+            if (isOwner) {
+                write(transaction, checkpointKey(key), CHECKPOINT_LIFETIME, job, content);
+            }
+            return isOwner;
+        });
+    }
+
+    /// Deletes a checkpoint if the job owns it.
+    void delete(String key, long job) {
+        run(transaction -> {
+            if (isOwner(transaction, key, job)) {
+                transaction.delete(checkpointKey(key));
+            }
+        });
+    }
+
+    private static boolean isOwner(Transaction transaction, String key, long job) {
+        Row row = read(transaction, checkpointKey(key));
+        return row != null && row.owner() == job;
+    }
+
+    private static void deleteExpired(Transaction transaction) {
+        List<ByteSlice> expired = new ArrayList<>();
+        try (Transaction.RowCursor rows = transaction.scan(ROWS, false, 0)) {
+            for (KeyValue row = rows.next(); row != null; row = rows.next()) {
+                if (Codecs.decode(CODEC, row.value()).expiryMillis()
+                        < transaction.start().millis()) {
+                    expired.add(row.key());
+                }
+            }
+        }
+        expired.forEach(transaction::delete);
+    }
+
+    private static @Nullable Row read(Transaction transaction, ByteSlice key) {
+        ByteSlice value = transaction.get(key);
+        return value == null ? null : Codecs.decode(CODEC, value);
+    }
+
+    private static void write(
+            Transaction transaction,
+            ByteSlice key,
+            Duration lifetime,
+            long owner,
+            ByteSlice content) {
+        transaction.put(
+                key,
+                Codecs.encode(
+                        CODEC,
+                        new Row(
+                                transaction.start().millis() + lifetime.toMillis(),
+                                owner,
+                                content)));
+    }
+
+    private static ByteSlice checkpointKey(String key) {
+        return ByteSlice.utf8("jc" + key);
+    }
+
+    private static ByteSlice pauseKey(String key) {
+        return ByteSlice.utf8("jp" + key);
+    }
+
+    private void run(Consumer<Transaction> body) {
+        call(transaction -> {
+            body.accept(transaction);
+            return true;
+        });
+    }
+
+    /// Runs an idempotent transaction, again after a conflict or an unknown outcome.
+    private <T> T call(Function<Transaction, T> body) {
+        for (int attempt = 1; ; attempt++) {
+            Transaction transaction = transactions.begin(OPTIONS);
+            try {
+                T result = body.apply(transaction);
+                if (transaction.hasWrites()) {
+                    transaction.commit(Timestamp.MAX);
+                }
+                return result;
+            } catch (QuorateException error) {
+                if (error.code() != ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN
+                        && !error.sqlState().equals(ErrorCode.SERIALIZATION_FAILURE.sqlState())) {
+                    throw error;
+                }
+                if (attempt == ATTEMPTS_MAX) {
+                    throw new QuorateException(
+                            ErrorCode.CANNOT_CONNECT_NOW,
+                            "could not store the state of a job",
+                            error);
+                }
+            } finally {
+                transaction.rollback();
+            }
+            Cancellation.check();
+        }
+    }
+}
