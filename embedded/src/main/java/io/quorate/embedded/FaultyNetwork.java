@@ -6,6 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
 import java.util.Map;
@@ -96,16 +97,18 @@ final class FaultyNetwork {
                     () -> result.complete(new CallResult.NoAnswer<>("the connection broke"));
             unanswered.add(broken);
             target.unanswered.add(broken);
-            target.threads.start(
-                    service.name(),
-                    () -> {
-                        CallResult<R> reply =
-                                answer(service, () -> handling.call(target.env(), handle));
-                        target.threads.checkpoint();
-                        if (target.reaches(this)) {
-                            result.complete(reply);
-                        }
-                    });
+            Priority.current()
+                    .start(
+                            target.threads,
+                            service.name(),
+                            () -> {
+                                CallResult<R> reply =
+                                        answer(service, () -> handling.call(target.env(), handle));
+                                target.threads.checkpoint();
+                                if (target.reaches(this)) {
+                                    result.complete(reply);
+                                }
+                            });
             try {
                 CallResult<R> reply =
                         Network.await(

@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
 
@@ -9,12 +10,17 @@ import io.quorate.common.env.RoundTrips;
 /// is ignored.
 final class PendingCall<R> {
     private final SimPort caller;
+    private final Priority priority = Priority.current();
     private final Promise<CallResult<R>> result = new Promise<>();
     private final Cancellation handling = new Cancellation();
     private final RoundTrips roundTrips = new RoundTrips();
 
     PendingCall(SimPort caller) {
         this.caller = caller;
+    }
+
+    Priority priority() {
+        return priority;
     }
 
     SimPort caller() {

@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.sim.scheduler.Scheduler;
 import io.quorate.sim.scheduler.Trace;
 import io.quorate.sim.scheduler.Trace.Kind;
@@ -34,7 +35,9 @@ public final class SimNetwork {
     private final Map<NodeId, SimPort> ports = new TreeMap<>();
     private final Set<Link> cuts = new TreeSet<>();
     private final Map<Link, LinkQuality> qualities = new TreeMap<>();
+    private final Map<Link, LinkQueues> queues = new TreeMap<>();
     private LinkQuality quality = LinkQuality.GOOD;
+    private long bytesPerSecond;
 
     private record Link(NodeId from, NodeId to) implements Comparable<Link> {
         @Override
@@ -63,6 +66,11 @@ public final class SimNetwork {
     /// One direction of one link is this good from now on, until [#heal].
     public void quality(NodeId from, NodeId to, LinkQuality newQuality) {
         qualities.put(new Link(from, to), newQuality);
+    }
+
+    /// Limits each direction of every link from now on; 0, the default, is no limit.
+    public void bandwidth(long newBytesPerSecond) {
+        bytesPerSecond = newBytesPerSecond;
     }
 
     /// Nothing arrives at `to` from `from` any more, not even what is under way.
@@ -117,7 +125,8 @@ public final class SimNetwork {
             return;
         }
         Q received = overTheWire(from, to, service.requests(), request);
-        later(from, to, () -> deliverRequest(to, service, received, call));
+        long sendNanos = sendNanos(from, to, call.priority(), service.requests(), request);
+        later(from, to, sendNanos, () -> deliverRequest(to, service, received, call));
     }
 
     /// Tells the handler of a call that nobody waits for it any more.
@@ -142,6 +151,7 @@ public final class SimNetwork {
             later(
                     from,
                     to,
+                    sendNanos(from, to, call.priority(), service.replies(), reply),
                     () -> {
                         if (arrives(from, to, service.name())) {
                             call.answered(received);
@@ -156,9 +166,10 @@ public final class SimNetwork {
             return;
         }
         M received = overTheWire(from, to, topic.messages(), message);
-        later(from, to, () -> deliverMessage(from, to, topic, received));
+        long sendNanos = sendNanos(from, to, Priority.current(), topic.messages(), message);
+        later(from, to, sendNanos, () -> deliverMessage(from, to, topic, received));
         if (!from.equals(to) && random.chance(qualityOf(from, to).duplicateProbability())) {
-            later(from, to, () -> deliverMessage(from, to, topic, received));
+            later(from, to, sendNanos, () -> deliverMessage(from, to, topic, received));
         }
     }
 
@@ -188,9 +199,24 @@ public final class SimNetwork {
         }
     }
 
+    /// Queues a value on its link, and returns the time until it has left.
+    private <T> long sendNanos(NodeId from, NodeId to, Priority priority, Codec<T> codec, T value) {
+        if (bytesPerSecond == 0 || from.equals(to)) {
+            return 0;
+        }
+        ByteWriter out = new ByteWriter();
+        codec.write(value, out);
+        return queues.computeIfAbsent(new Link(from, to), _ -> new LinkQueues())
+                .add(priority, out.length(), bytesPerSecond, scheduler.nowNanos());
+    }
+
     private void later(NodeId from, NodeId to, Runnable arrival) {
+        later(from, to, 0, arrival);
+    }
+
+    private void later(NodeId from, NodeId to, long sendNanos, Runnable arrival) {
         long latency = from.equals(to) ? 0 : qualityOf(from, to).drawLatencyNanos(random);
-        scheduler.after(latency, arrival);
+        scheduler.after(sendNanos + latency, arrival);
     }
 
     private boolean lost(NodeId from, NodeId to) {

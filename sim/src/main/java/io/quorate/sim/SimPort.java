@@ -88,8 +88,9 @@ final class SimPort implements Network {
             return false;
         }
         unanswered.add(call);
-        env.tasks()
+        call.priority()
                 .start(
+                        env.tasks(),
                         service.name(),
                         () -> {
                             Supplier<R> handling =

@@ -8,6 +8,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -133,6 +134,33 @@ class SimNetworkTest {
         assertThat(call(A, B)).isInstanceOf(CallResult.NoAnswer.class);
         world.runFor(Duration.ofSeconds(10));
         assertThat(got).containsExactly("began");
+    }
+
+    @Test
+    void aCallWaitsOnlyForBytesOfItsOwnPriority() {
+        world.machine(A).start();
+        world.machine(B)
+                .start(env ->
+                        env.network()
+                                .serve(
+                                        ECHO,
+                                        (_, request) -> {
+                                            got.add(Priority.current().name());
+                                            return request;
+                                        }));
+        world.runFor(Duration.ofMillis(10));
+        world.network().bandwidth(1_000);
+        Env env = world.machine(A).env();
+        Priority.BULK.run(() -> env.network().send(B, GOSSIP, ByteSlice.wrap(new byte[10_000])));
+        for (Priority priority : Priority.values()) {
+            priority.start(
+                    env.tasks(), "call", () -> env.network().call(B, ECHO, HELLO, 20 * SECOND));
+        }
+
+        world.runFor(Duration.ofSeconds(9));
+        assertThat(got).containsExactlyInAnyOrder("SYSTEM", "FOREGROUND");
+        world.runFor(Duration.ofSeconds(2));
+        assertThat(got).hasSize(3).endsWith("BULK");
     }
 
     private void startBoth() {

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.internal.MajorityHint;
@@ -98,7 +99,10 @@ final class OracleChannel {
                 throw broken.fatal();
             }
         }
-        return switch (env.network().call(target, service, request, CALL_NANOS)) {
+        CallResult<TsoReply> result =
+                Priority.SYSTEM.call(
+                        () -> env.network().call(target, service, request, CALL_NANOS));
+        return switch (result) {
             case CallResult.Answered<TsoReply>(TsoReply reply) -> reply;
             case CallResult.NotSent<TsoReply>(String why) -> new TsoReply.TryAgain(why);
             case CallResult.NoAnswer<TsoReply>(String why) -> new TsoReply.TryAgain(why);

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// How nodes talk. Requests, replies and messages are immutable records: inside one process they
 /// are handed over as they are, and only on the way out of it does a codec make bytes of them.
+///
+/// Calls and messages travel at the sender's [Priority], and a handler runs at its caller's. Traffic of one priority never
+/// queues behind that of another, so it may overtake it.
 public interface Network {
     /// How long a cancelled call is still waited for: else what is sent to undo it may overtake it.
     long LAST_WORD_NANOS = 10_000_000L;

@@ -27,4 +27,9 @@ public enum Priority {
     public void run(Runnable body) {
         ScopedValue.where(CURRENT, this).run(body);
     }
+
+    /// Starts a virtual thread that has this priority.
+    public Tasks.Task start(Tasks tasks, String name, Runnable body) {
+        return tasks.start(name, this == FOREGROUND ? body : () -> run(body));
+    }
 }

@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Priority;
 import io.quorate.common.version.ClusterFeature;
 
 /// One message between processes: four bytes of length, one of kind, then the fields.
@@ -22,7 +23,9 @@ sealed interface Frame {
     /// The first frame of a connection. Later releases may append fields, which are ignored.
     ///
     /// @param target the node that the sender means to reach; 0 if it does not say
-    record Hello(long clusterId, int node, int target, VersionRange versions) implements Frame {}
+    /// @param priority of the connection's traffic. Releases up to 0.3.0 neither send nor read it
+    record Hello(long clusterId, int node, int target, VersionRange versions, Priority priority)
+            implements Frame {}
 
     /// The answer to an unacceptable hello, and the last frame of its connection.
     record Refused(String reason) implements Frame {}
@@ -75,6 +78,12 @@ sealed interface Frame {
                 out.putInt(hello.node());
                 out.putInt(hello.target());
                 out.putByte(hello.versions().oldest());
+                out.putByte(
+                        switch (hello.priority()) {
+                            case FOREGROUND -> 0;
+                            case SYSTEM -> 1;
+                            case BULK -> 2;
+                        });
             }
             case Refused refused -> {
                 out.putByte(5);
@@ -120,12 +129,13 @@ sealed interface Frame {
                 long clusterId = in.getLong();
                 int node = in.getInt();
                 yield newest == 1
-                        ? new Hello(clusterId, node, 0, new VersionRange(1, 1))
+                        ? new Hello(clusterId, node, 0, new VersionRange(1, 1), Priority.FOREGROUND)
                         : new Hello(
                                 clusterId,
                                 node,
                                 in.getInt(),
-                                new VersionRange(in.getByte(), newest));
+                                new VersionRange(in.getByte(), newest),
+                                readPriority(in));
             }
             case 1 -> new Call(in.getVarLong(), in.getString(), in.getRaw(in.remaining()));
             case 2 -> new Reply(in.getVarLong(), 0, in.getRaw(in.remaining()));
@@ -134,6 +144,14 @@ sealed interface Frame {
             case 5 -> new Refused(in.getString());
             case 6 -> new Reply(in.getVarLong(), in.getVarLong(), in.getRaw(in.remaining()));
             default -> throw new CorruptBytes("frame kind " + kind);
+        };
+    }
+
+    private static Priority readPriority(ByteReader in) {
+        return switch (in.remaining() == 0 ? 0 : in.getByte()) {
+            case 1 -> Priority.SYSTEM;
+            case 2 -> Priority.BULK;
+            default -> Priority.FOREGROUND;
         };
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,7 +52,14 @@ public final class GuestCall {
         ByteWriter body = new ByteWriter();
         service.requests().write(request, body);
         ByteWriter out = new ByteWriter();
-        out.putRaw(new Frame.Hello(clusterId, Frame.GUEST, target, VersionRange.SUPPORTED).head());
+        out.putRaw(
+                new Frame.Hello(
+                                clusterId,
+                                Frame.GUEST,
+                                target,
+                                VersionRange.SUPPORTED,
+                                Priority.SYSTEM)
+                        .head());
         Frame call = new Frame.Call(CALL_ID, service.name(), body.intoSlice());
         out.putRaw(call.head());
         out.putRaw(call.body());

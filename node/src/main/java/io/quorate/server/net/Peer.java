@@ -7,18 +7,22 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's connection to another, opened when it is needed and again after it broke.
+/// This node's connections to another: one per [Priority], so that no class of traffic waits behind another's bytes.
+/// Each is opened when it is needed, and again after it broke.
 final class Peer {
     private static final Logger log = LoggerFactory.getLogger(Peer.class);
     private static final Link CLOSED = new Link(null, "the connection was given up", Map.of());
@@ -26,16 +30,19 @@ final class Peer {
     private final NodeId id;
     private final InetSocketAddress address;
     private final Dialer dialer;
-    private final Frame.Hello hello;
+    private final Function<Priority, Frame.Hello> hello;
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicLong nextCall = new AtomicLong();
-    private volatile @Nullable Promise<Link> link; // written under lock
+
+    /// Written under `lock`.
+    private final Map<Priority, Promise<Link>> links = new ConcurrentHashMap<>();
+
     private volatile boolean closed; // written under lock
 
     /// Whether an outage was logged and has not ended.
     private final AtomicBoolean unreachable = new AtomicBoolean();
 
-    private String lastRefusal = ""; // owned by the event loop
+    private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
 
     /// What came of opening a connection: a channel, or why there is none.
     private record Link(
@@ -43,7 +50,11 @@ final class Peer {
             String why,
             Map<Long, Promise<CallResult<Frame.Reply>>> open) {}
 
-    Peer(NodeId id, InetSocketAddress address, Dialer dialer, Frame.Hello hello) {
+    Peer(
+            NodeId id,
+            InetSocketAddress address,
+            Dialer dialer,
+            Function<Priority, Frame.Hello> hello) {
         this.id = id;
         this.address = address;
         this.dialer = dialer;
@@ -55,7 +66,7 @@ final class Peer {
     }
 
     CallResult<Frame.Reply> call(Env env, String service, ByteSlice request, long timeoutNanos) {
-        Link connected = link().await(env, timeoutNanos);
+        Link connected = link(Priority.current()).await(env, timeoutNanos);
         if (connected == null) {
             return new CallResult.NotSent<>("no connection to " + id + " in time");
         }
@@ -89,7 +100,7 @@ final class Peer {
     /// Drops the message while the peer does not keep up: it would be stale when it arrives, and
     /// whoever sent it sends it again.
     void send(Frame message) {
-        Link connected = link().peek();
+        Link connected = link(Priority.current()).peek();
         Channel channel = connected == null ? null : connected.channel();
         if (channel != null && !Outbox.of(channel).isFull()) {
             Outbox.of(channel).send(message);
@@ -101,13 +112,13 @@ final class Peer {
         lock.lock();
         try {
             closed = true;
-            if (link != null) {
+            for (Promise<Link> link : links.values()) {
                 link.complete(CLOSED);
-            }
-            Link connected = link == null ? null : link.peek();
-            Channel channel = connected == null ? null : connected.channel();
-            if (channel != null) {
-                channel.close();
+                Link connected = link.peek();
+                Channel channel = connected == null ? null : connected.channel();
+                if (channel != null) {
+                    channel.close();
+                }
             }
         } finally {
             lock.unlock();
@@ -115,17 +126,17 @@ final class Peer {
     }
 
     /// The connection that stands or is being opened.
-    private Promise<Link> link() {
-        Promise<Link> known = link;
+    private Promise<Link> link(Priority priority) {
+        Promise<Link> known = links.get(priority);
         if (known != null && !isBroken(known)) {
             return known;
         }
         lock.lock();
         try {
-            Promise<Link> now = link;
+            Promise<Link> now = links.get(priority);
             if (now == null || isBroken(now)) {
-                now = closed ? Promise.completed(CLOSED) : open();
-                link = now;
+                now = closed ? Promise.completed(CLOSED) : open(priority);
+                links.put(priority, now);
             }
             return now;
         } finally {
@@ -142,14 +153,14 @@ final class Peer {
         return channel == null || !channel.isActive();
     }
 
-    private Promise<Link> open() {
+    private Promise<Link> open(Priority priority) {
         Promise<Link> opened = new Promise<>();
         Map<Long, Promise<CallResult<Frame.Reply>>> calls = new ConcurrentHashMap<>();
         dialer.dial(
                 address,
-                new Outgoing(calls),
+                new Outgoing(priority, calls),
                 channel -> {
-                    Outbox.of(channel).send(hello);
+                    Outbox.of(channel).send(hello.apply(priority));
                     if (!opened.complete(new Link(channel, "", calls))) {
                         channel.close();
                     }
@@ -174,8 +185,7 @@ final class Peer {
 
     private void logRefusal(String reason) {
         unreachable.set(true);
-        if (!reason.equals(lastRefusal)) {
-            lastRefusal = reason;
+        if (!reason.equals(lastRefusal.getAndSet(reason))) {
             log.warn("refused by peer node={} reason=\"{}\"", id, reason);
         }
     }
@@ -184,16 +194,18 @@ final class Peer {
     private final class Outgoing extends FrameHandler {
         private final Map<Long, Promise<CallResult<Frame.Reply>>> calls;
 
-        private Outgoing(Map<Long, Promise<CallResult<Frame.Reply>>> calls) {
+        private final Priority priority;
+        private boolean isAdmitted;
+
+        private Outgoing(Priority priority, Map<Long, Promise<CallResult<Frame.Reply>>> calls) {
+            this.priority = priority;
             this.calls = calls;
         }
 
         @Override
         void frame(Channel channel, Frame frame) {
-            if (unreachable.get()
-                    && !(frame instanceof Frame.Refused)
-                    && unreachable.compareAndSet(true, false)) {
-                log.warn("peer reachable node={} address={}", id, channel.remoteAddress());
+            if (!(frame instanceof Frame.Refused)) {
+                noteReachable(channel);
             }
             switch (frame) {
                 case Frame.Reply reply -> complete(reply.id(), new CallResult.Answered<>(reply));
@@ -216,6 +228,18 @@ final class Peer {
                     .forEach(answer ->
                             answer.complete(
                                     new CallResult.NoAnswer<>("connection to " + id + " broke")));
+        }
+
+        /// Opens the other connections ahead of their use, because a message is dropped while its connection is down.
+        private void noteReachable(Channel channel) {
+            if (!isAdmitted && unreachable.compareAndSet(true, false)) {
+                log.warn("peer reachable node={} address={}", id, channel.remoteAddress());
+            }
+            isAdmitted = true;
+            if (priority == Priority.SYSTEM) {
+                link(Priority.FOREGROUND);
+                link(Priority.BULK);
+            }
         }
 
         private void complete(long callId, CallResult<Frame.Reply> result) {

@@ -22,6 +22,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.scheduler.Scheduler;
 import io.quorate.common.version.ClusterFeature;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The network between processes. Each node keeps one connection to every other, over which its calls
+/// The network between processes. Each node keeps one connection per [Priority] to every other, over which its calls
 /// go out and their replies come back; its messages travel there too.
 public final class TcpNetwork implements Network, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TcpNetwork.class);
@@ -189,7 +190,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
             });
             if (!closed) {
                 others.forEach((id, at) ->
-                        peers.computeIfAbsent(id, _ -> new Peer(id, at, dialer, hello(id))));
+                        peers.computeIfAbsent(
+                                id,
+                                _ -> new Peer(id, at, dialer, priority -> hello(id, priority))));
             }
         } finally {
             changingPeers.unlock();
@@ -304,8 +307,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
         return attached;
     }
 
-    private Frame.Hello hello(NodeId target) {
-        return new Frame.Hello(clusterId, node.value(), target.value(), VersionRange.SUPPORTED);
+    private Frame.Hello hello(NodeId target, Priority priority) {
+        return new Frame.Hello(
+                clusterId, node.value(), target.value(), VersionRange.SUPPORTED, priority);
     }
 
     /// The sender checks: the receiver could only close the connection, which Raft and all other calls share.
@@ -347,6 +351,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
         private @Nullable NodeId from;
         private boolean readsRoundTrips;
+        private Priority priority = Priority.FOREGROUND;
 
         @Override
         void frame(Channel channel, Frame frame) {
@@ -386,6 +391,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
             } else {
                 from = hello.node() == Frame.GUEST ? node : new NodeId(hello.node());
                 readsRoundTrips = ClusterFeature.ROUND_TRIP_COUNTS.isSupportedBy(hello.versions());
+                priority = hello.priority();
                 strangers.remove(channel);
             }
         }
@@ -419,15 +425,13 @@ public final class TcpNetwork implements Network, AutoCloseable {
             }
             Cancellation cancellation = new Cancellation();
             answering.put(call.id(), cancellation);
-            env().tasks()
-                    .start(
-                            call.service(),
-                            () -> {
-                                Frame reply =
-                                        cancellation.call(env(), () -> reply(target, sender, call));
-                                answering.remove(call.id());
-                                Outbox.of(channel).send(reply);
-                            });
+            Runnable handling =
+                    () -> {
+                        Frame reply = cancellation.call(env(), () -> reply(target, sender, call));
+                        answering.remove(call.id());
+                        Outbox.of(channel).send(reply);
+                    };
+            priority.start(env().tasks(), call.service(), handling);
         }
 
         private Frame reply(Served<?, ?> target, NodeId sender, Frame.Call call) {

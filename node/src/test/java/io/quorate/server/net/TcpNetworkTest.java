@@ -6,6 +6,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
@@ -13,8 +14,10 @@ import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
+import io.quorate.common.env.Tasks;
 import io.quorate.common.env.Turns;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -29,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +67,66 @@ final class TcpNetworkTest {
         assertThat(call(caller)).isEqualTo(new CallResult.Answered<>(8L));
         caller.close();
         assertThat(call(caller)).isInstanceOf(CallResult.NotSent.class);
+    }
+
+    @Test
+    void aHandlerRunsAtItsCallersPriority() throws IOException {
+        TcpNetwork called = open(CALLED, CLUSTER, Map.of());
+        TcpNetwork caller = open(CALLER, CLUSTER, Map.of(CALLED, at(called)));
+        List<Priority> seen = new CopyOnWriteArrayList<>();
+        called.serve(
+                Echo.SERVICE,
+                (_, request) -> {
+                    seen.add(Priority.current());
+                    return request;
+                });
+
+        for (Priority priority : Priority.values()) {
+            priority.run(() -> call(caller));
+        }
+        answerTo(called, 2, 3);
+
+        assertThat(seen)
+                .containsExactly(
+                        Priority.SYSTEM, Priority.FOREGROUND, Priority.BULK, Priority.FOREGROUND);
+    }
+
+    @Test
+    void aStalledBulkConnectionDelaysNoOtherCall() throws IOException {
+        try (ServerSocket peer = new ServerSocket(0, 3, InetAddress.getLoopbackAddress())) {
+            peer.setSoTimeout(20_000);
+            TcpNetwork caller =
+                    open(
+                            CALLER,
+                            CLUSTER,
+                            Map.of(CALLED, (InetSocketAddress) peer.getLocalSocketAddress()));
+            var blobs = new Network.Service<>("blobs", Codecs.of(ByteSlice.class), Echo.LONGS);
+            Tasks tasks = envs.getFirst().tasks();
+            Priority.BULK.start(
+                    tasks,
+                    "bulk",
+                    () ->
+                            caller.call(
+                                    CALLED,
+                                    blobs,
+                                    ByteSlice.wrap(new byte[16 << 20]),
+                                    PATIENCE_NANOS));
+            try (Socket stalled = peer.accept()) {
+                assertThat(((Frame.Hello) read(stalled)).priority()).isEqualTo(Priority.BULK);
+                for (Priority priority : List.of(Priority.SYSTEM, Priority.FOREGROUND)) {
+                    priority.start(tasks, "small", () -> call(caller));
+                    try (Socket socket = peer.accept()) {
+                        assertThat(((Frame.Hello) read(socket)).priority()).isEqualTo(priority);
+                        assertThat(read(socket)).isInstanceOf(Frame.Call.class);
+                    }
+                }
+            }
+        }
+    }
+
+    private static Frame read(Socket socket) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        return Frame.read(ByteSlice.wrap(in.readNBytes(in.readInt())));
     }
 
     @Test
@@ -264,6 +328,9 @@ final class TcpNetworkTest {
         if (newest > 1) {
             out.putInt(CALLED.value());
             out.putByte(oldest);
+        }
+        if (newest > 3) {
+            out.putByte(0);
             out.putString("a field of a later release");
         }
         out.setInt(0, out.length() - 4);
@@ -272,9 +339,8 @@ final class TcpNetworkTest {
         out.putRaw(call.body());
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), called.port())) {
             socket.getOutputStream().write(out.backingArray(), 0, out.length());
-            DataInputStream in = new DataInputStream(socket.getInputStream());
             while (true) {
-                Frame frame = Frame.read(ByteSlice.wrap(in.readNBytes(in.readInt())));
+                Frame frame = read(socket);
                 if (!(frame instanceof Frame.Reply reply && reply.id() == Frame.NO_CALL)) {
                     return frame;
                 }

@@ -3,6 +3,7 @@ package io.quorate.raftstore.liveness;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Tasks;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,7 @@ public final class LivenessLoop {
     }
 
     public Tasks.Task start() {
-        return env.tasks().startLoop("raft-liveness", this::run);
+        return env.tasks().startLoop("raft-liveness", () -> Priority.SYSTEM.run(this::run));
     }
 
     public void stop() {

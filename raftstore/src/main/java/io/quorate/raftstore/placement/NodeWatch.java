@@ -3,6 +3,7 @@ package io.quorate.raftstore.placement;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
@@ -69,16 +70,16 @@ final class NodeWatch {
             }
             Other other = other(node);
             if (other.isAsked.compareAndSet(false, true)) {
-                env.tasks()
-                        .start(
-                                "greet-" + node,
-                                () -> {
-                                    try {
-                                        ask(node, other);
-                                    } finally {
-                                        other.isAsked.set(false);
-                                    }
-                                });
+                Priority.SYSTEM.start(
+                        env.tasks(),
+                        "greet-" + node,
+                        () -> {
+                            try {
+                                ask(node, other);
+                            } finally {
+                                other.isAsked.set(false);
+                            }
+                        });
             }
         }
     }

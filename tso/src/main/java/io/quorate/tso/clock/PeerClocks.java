@@ -2,6 +2,7 @@ package io.quorate.tso.clock;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.event.Events;
 import io.quorate.common.version.ClusterFeature;
@@ -136,10 +137,13 @@ public final class PeerClocks implements AutoCloseable {
     private void probe() {
         for (NodeId node : directory.members()) {
             if (!node.equals(env.node())) {
-                env.network()
-                        .send(node, ClockProbe.TOPIC, new ClockProbe.Request(env.clock().nanos()));
+                send(node, new ClockProbe.Request(env.clock().nanos()));
             }
         }
+    }
+
+    private void send(NodeId to, ClockProbe probe) {
+        Priority.SYSTEM.run(() -> env.network().send(to, ClockProbe.TOPIC, probe));
     }
 
     private void receive(NodeId from, ClockProbe probe) {
@@ -147,11 +151,7 @@ public final class PeerClocks implements AutoCloseable {
         long local = env.clock().wallMillis();
         switch (probe) {
             case ClockProbe.Request(long sentNanos) ->
-                    env.network()
-                            .send(
-                                    from,
-                                    ClockProbe.TOPIC,
-                                    new ClockProbe.Reply(sentNanos, local, oracleOffset.get()));
+                    send(from, new ClockProbe.Reply(sentNanos, local, oracleOffset.get()));
             case ClockProbe.Reply(long sentNanos, long wallMillis, Long oracleOffsetMillis) -> {
                 long roundTrip = nanos - sentNanos;
                 if (roundTrip >= 0 && roundTrip <= ROUND_TRIP_NANOS_MAX) {

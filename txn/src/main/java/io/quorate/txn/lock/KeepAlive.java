@@ -2,6 +2,7 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Priority;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply.Answer;
@@ -67,7 +68,7 @@ public final class KeepAlive {
             lock.unlock();
         }
         if (startTask) {
-            env.tasks().start("keep-alive", this::run);
+            Priority.SYSTEM.start(env.tasks(), "keep-alive", this::run);
         }
     }
 
@@ -88,7 +89,7 @@ public final class KeepAlive {
                 return;
             }
             for (Watched transaction : due) {
-                env.tasks().start("heartbeat", () -> beat(transaction));
+                Priority.SYSTEM.start(env.tasks(), "heartbeat", () -> beat(transaction));
             }
         }
     }

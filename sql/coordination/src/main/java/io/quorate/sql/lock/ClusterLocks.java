@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.sql.lock.host.LockHost;
 import io.quorate.sql.lock.host.SingleNodeAuthority;
 import io.quorate.sql.lock.model.LockListing;
@@ -220,7 +221,7 @@ public final class ClusterLocks {
         if (host.equals(env.node())) {
             return host(sync.space()).handle(host, sync);
         }
-        return env.network().call(host, LockWire.SYNC, sync, CALL_NANOS)
+        return Priority.SYSTEM.call(() -> env.network().call(host, LockWire.SYNC, sync, CALL_NANOS))
                         instanceof CallResult.Answered<Reply>(Reply reply)
                 ? reply
                 : new Reply.NotHost();
@@ -230,7 +231,7 @@ public final class ClusterLocks {
         if (node.equals(env.node())) {
             client(space).wake();
         } else {
-            env.network().send(node, LockWire.WAKE, space);
+            Priority.SYSTEM.run(() -> env.network().send(node, LockWire.WAKE, space));
         }
     }
 
