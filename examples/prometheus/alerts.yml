@@ -118,6 +118,12 @@ groups:
         annotations:
           summary: "Commits on {{ $labels.instance }} ended with an unknown outcome"
           description: "Their clients got 08007, and must check before they retry."
+      - alert: QuorateLongTransaction
+        expr: quorate_txn_oldest_hold_seconds > 6 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "A transaction on {{ $labels.instance }} has held back garbage collection for {{ $value | humanizeDuration }}"
+          description: "Old row versions accumulate. Look for the earliest xact_start in pg_stat_activity, and at SHOW JOBS."
       - alert: QuorateStatementErrors
         expr: sum by (job) (rate(quorate_sql_statement_errors_total[5m])) > 1 + 0.05 * sum by (job) (rate(quorate_sql_statement_seconds_count[5m]))
         for: 10m

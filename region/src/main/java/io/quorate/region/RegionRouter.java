@@ -441,7 +441,8 @@ public final class RegionRouter implements RegionClient, RegionCaller {
                         throw new QuorateException(ErrorCode.SNAPSHOT_TOO_OLD, "snapshot too old")
                                 .withDetail(
                                         "The row versions of its time have been garbage-collected.")
-                                .withHint("Read at a later time, or in shorter transactions.");
+                                .withHint(
+                                        "Raise max_transaction_age for long transactions, or history_retention for reads of the past.");
                 case RegionError.KeyNotInRegion outside -> {
                     cache.learn(outside.region(), target);
                     yield new Next.End(

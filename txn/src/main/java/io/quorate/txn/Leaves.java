@@ -14,12 +14,15 @@ import io.quorate.txn.api.TransactionManager.Outcome;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.Backoff;
+import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.leaf.ReceiptSlots;
 import io.quorate.txn.leaf.Seed;
 import io.quorate.txn.lock.KeepAlive;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The [LeafTransactions] of a node.
@@ -35,6 +38,9 @@ final class Leaves implements LeafTransactions {
 
     private final Services services;
     private final ReceiptSlots slots;
+
+    /// Keeps the outcomes of the open receipts.
+    private final Map<Receipt, RunningTransactions.Hold> holds = new ConcurrentHashMap<>();
 
     Leaves(Services services) {
         this.services = services;
@@ -67,7 +73,9 @@ final class Leaves implements LeafTransactions {
             return null;
         }
         Receipt receipt = slots.take(prefix);
-        services.running().began(receipt.start());
+        RunningTransactions.Hold hold = services.running().newHold();
+        hold.keep(receipt.start());
+        holds.put(receipt, hold);
         return receipt;
     }
 
@@ -102,8 +110,15 @@ final class Leaves implements LeafTransactions {
 
     @Override
     public void closeReceipt(Receipt receipt, @Nullable Timestamp unused) {
-        services.running().ended(receipt.start());
+        releaseHold(receipt);
         slots.giveBack(receipt, unused);
+    }
+
+    private void releaseHold(Receipt receipt) {
+        RunningTransactions.Hold hold = holds.remove(receipt);
+        if (hold != null) {
+            hold.release();
+        }
     }
 
     @Override
@@ -112,7 +127,7 @@ final class Leaves implements LeafTransactions {
         try {
             Cancellation.ignore(() -> result[0] = awaitOutcome(receipt));
         } finally {
-            services.running().ended(receipt.start());
+            releaseHold(receipt);
         }
         slots.giveBack(receipt, null);
         return result[0];

@@ -546,6 +546,11 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public Runnable suspendAgeLimit() {
+        return lifetime.suspendAgeLimit();
+    }
+
+    @Override
     public void checkInserts() {
         writes.checkInsertsSince(statementMark);
     }

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.lock.TransactionAge;
 import org.jspecify.annotations.Nullable;
 
@@ -12,18 +13,20 @@ import org.jspecify.annotations.Nullable;
 final class TransactionLifetime {
     private final Services services;
     private final boolean readOnly;
+    private final RunningTransactions.Hold hold;
 
     /// Null until the start timestamp is drawn. Any thread may read it, and `ended`.
     private volatile @Nullable TransactionAge age;
 
     private volatile boolean ended;
 
-    /// A snapshot other than the start, which has a hold of its own.
+    /// A snapshot other than the start.
     private @Nullable Timestamp imported;
 
     TransactionLifetime(Services services, boolean readOnly) {
         this.services = services;
         this.readOnly = readOnly;
+        hold = services.running().newHold();
     }
 
     /// Draws the start timestamp if there is none yet.
@@ -47,9 +50,10 @@ final class TransactionLifetime {
     /// @param nanos when it was drawn, by this node's clock
     TransactionAge startAt(Timestamp start, long nanos) {
         TransactionAge begun =
-                new TransactionAge(services.oracle(), services.env().clock(), start, nanos);
+                new TransactionAge(
+                        services.oracle(), services.env().clock(), start, nanos, hold::isExpired);
+        hold.keep(start);
         age = begun;
-        services.running().began(start);
         return begun;
     }
 
@@ -60,7 +64,6 @@ final class TransactionLifetime {
             importSnapshot(before);
         }
         startAt(services.oracle().next());
-        services.running().ended(before);
     }
 
     boolean hasStarted() {
@@ -75,7 +78,7 @@ final class TransactionLifetime {
 
     void importSnapshot(Timestamp snapshot) {
         imported = snapshot;
-        services.running().began(snapshot);
+        hold.keep(snapshot);
     }
 
     /// What all statements read above READ COMMITTED: the imported snapshot, or else the start timestamp.
@@ -93,12 +96,11 @@ final class TransactionLifetime {
 
     /// Lets garbage collection pass the transaction's snapshots. Call it once, after [#end].
     void releaseHolds() {
-        if (age != null) {
-            services.running().ended(age.start());
-        }
-        if (imported != null) {
-            services.running().ended(imported);
-        }
+        hold.release();
+    }
+
+    Runnable suspendAgeLimit() {
+        return hold.suspendLimit();
     }
 
     void checkRunning() {

@@ -33,6 +33,7 @@ import io.quorate.txn.lock.PessimisticLocker;
 import io.quorate.txn.read.SnapshotReader;
 import io.quorate.txn.read.VersionReader;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,11 @@ public final class Transactions implements InternalTransactionManager {
     @Override
     public LeafTransactions leaves() {
         return leaves;
+    }
+
+    @Override
+    public void setAgeLimit(LongSupplier seconds) {
+        services.running().setAgeLimit(seconds);
     }
 
     /// Names all nodes that run transactions. Without them, an insert also waits for a duplicate that a transaction of

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/// The lease that lets a transaction commit may run out while it does, and so may its hour.
+/// The lease that lets a transaction commit may run out while it does, and so may its age limit.
 class CommitLimitTest {
     private static final List<List<String>> ONE_REGION_AND_TWO = List.of(List.of(), List.of("b"));
 
@@ -48,15 +48,15 @@ class CommitLimitTest {
     }
 
     @Test
-    void aTransactionMayRunForAnHour() {
+    void aTransactionMayRunForADay() {
         try (TxnWorld cluster = new TxnWorld(1, List.of())) {
             Transaction late = cluster.on(1, () -> begin(cluster, "a"));
             cluster.world().runFor(Duration.ofMinutes(2));
             Transaction timely = cluster.on(1, () -> begin(cluster, "c"));
-            cluster.world().runFor(Duration.ofMinutes(59));
+            cluster.world().runFor(Duration.ofDays(1).minusMinutes(1));
             cluster.on(1, () -> timely.commit(() -> Timestamp.MAX));
             assertThat(cluster.on(1, () -> catchThrowable(() -> late.commit(() -> Timestamp.MAX))))
-                    .hasMessageContaining("older than an hour");
+                    .hasMessageContaining("older than max_transaction_age");
             assertThat(cluster.read(2, List.of("a", "c"))).isEqualTo(Map.of("c", "1"));
         }
     }

@@ -46,6 +46,7 @@ class GarbageCollectionTest {
     private Timestamp[] lockFree = {};
     private Timestamp[] swept = {};
     private int down = -1;
+    private NodeId leader = NODE;
 
     private void start(int regions, int nodes, long intervalSeconds) {
         fenced = Stream.generate(() -> Timestamp.ZERO).limit(regions).toArray(Timestamp[]::new);
@@ -58,7 +59,7 @@ class GarbageCollectionTest {
                         world.machine(NODE).env(),
                         oracle,
                         new Regions(),
-                        () -> NODE,
+                        () -> leader,
                         TxnFaults.NONE)
                 .collectGarbage(
                         ids,
@@ -136,6 +137,18 @@ class GarbageCollectionTest {
 
         world.runFor(Duration.ofSeconds(20));
         assertThat(swept).allMatch(mark -> mark.millis() - began.millis() > 600_000);
+    }
+
+    @Test
+    void changesOfTheLeaderDoNotProlongTheHoldOfADeadNode() {
+        start(3, 3, 60);
+        Timestamp began = oracle.next();
+        for (int term = 0; term < 5; term++) {
+            leader = new NodeId(1 + term % 2);
+            world.runFor(Duration.ofMinutes(3));
+        }
+
+        assertThat(swept).allMatch(mark -> mark.isAfter(began));
     }
 
     private static ByteSlice startOf(int region) {

@@ -57,6 +57,7 @@ public enum ClusterFeature {
     AUTOMATIC_PARTITION_UPGRADE(4, "the automatic conversion of partitions"),
     EXTENSION_OWNERS(4, "the owner of an extension"),
     NEWEST_SECTION(4, "the separate storage of newest versions"),
+    LONG_TRANSACTIONS(4, "a transaction of over an hour"),
     JOBS(4, "a job on several nodes"),
     ;
 

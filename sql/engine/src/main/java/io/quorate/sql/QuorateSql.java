@@ -68,6 +68,7 @@ import io.quorate.sql.session.service.CatalogUpgrade;
 import io.quorate.sql.session.service.DatabaseAccess;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.EventsView;
@@ -233,6 +234,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         meta,
                         new CatalogStore(system.views()),
                         backgroundLocks);
+        transactions.setAgeLimit(
+                () -> ClusterSettings.transactionAgeSecondsMax(schemas.leases().current()));
         files = new TemporaryFiles(env.disk(), env.metrics());
         env.metrics().gauge("quorate_sql_query_memory_bytes", memory::heldBytes);
         env.metrics().gauge("quorate_sql_client_memory_bytes", limits.heap().clients()::heldBytes);

@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
@@ -21,10 +22,10 @@ import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.Resolution;
-import io.quorate.txn.lock.TransactionAge;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,9 @@ public final class GarbageCollector implements GarbageCollection {
     /// As long as it takes for a node to count as dead.
     private static final long SILENCE_NANOS_MAX = 600_000_000_000L;
 
+    /// Earlier releases report holds of any age, and rely on the collector for this limit.
+    private static final long LEGACY_HOLD_MILLIS_MAX = 3_600_000;
+
     private final Env env;
     private final RegionCalls calls;
     private final LockResolver resolver;
@@ -60,7 +64,7 @@ public final class GarbageCollector implements GarbageCollection {
     private final Watermarks lockFree = new Watermarks();
 
     /// The nodes that have missed every round since then. Owned by the collector's thread.
-    private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
+    private final Map<NodeId, Long> silentSinceNanos = new TreeMap<>();
 
     private volatile Timestamp collected = Timestamp.ZERO;
     private Tasks.@Nullable Task task;
@@ -111,13 +115,22 @@ public final class GarbageCollector implements GarbageCollection {
 
     private void collectIfLeader() {
         if (!env.node().equals(leader.node())) {
-            silentSinceNanos.clear();
+            forgetNodesThatAnswer();
             return;
         }
         try {
             collect();
         } catch (QuorateException e) {
             log.info("garbage is collected later why={}", e.message());
+        }
+    }
+
+    /// Keeps watching the silent nodes. If each new term began their time anew, a dead node could hold collection back for ever.
+    private void forgetNodesThatAnswer() {
+        if (!silentSinceNanos.isEmpty()) {
+            running.oldestOn(List.copyOf(silentSinceNanos.keySet()))
+                    .keySet()
+                    .forEach(silentSinceNanos::remove);
         }
     }
 
@@ -201,10 +214,11 @@ public final class GarbageCollector implements GarbageCollection {
         for (NodeId node : asked) {
             oldest = Timestamp.min(oldest, heldBy(node, answers.get(node)));
         }
+        if (!ClusterFeature.LONG_TRANSACTIONS.isActive(env)) {
+            oldest = Timestamp.max(oldest, before(now, LEGACY_HOLD_MILLIS_MAX));
+        }
         // Asked last: a hold is stored by a transaction that keeps its timestamp until then.
-        return Timestamp.min(
-                Timestamp.max(oldest, before(now, TransactionAge.MILLIS_MAX)),
-                graveyard.heldAt(config.keptMillis()));
+        return Timestamp.min(oldest, graveyard.heldAt(config.keptMillis()));
     }
 
     /// A node that does not answer may run transactions of any age. Once it counts as dead they hold nothing back: if one is

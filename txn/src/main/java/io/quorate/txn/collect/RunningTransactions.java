@@ -5,14 +5,23 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.AgeLimit;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
-/// The transactions that run on a node, and, by asking, on the others.
+/// The holds on garbage collection of a node's transactions, and, by asking, of the other nodes.
+///
+/// Each node limits its own holds by its monotonic clock, so neither a jump of the oracle nor a new collector changes their age.
+
 public final class RunningTransactions {
-    private static final long CALL_NANOS = 1_000_000_000L;
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final long CALL_NANOS = SECOND_NANOS;
     private static final Service<Question, Timestamp> SERVICE =
             new Service<>(
                     "oldest-transaction",
@@ -23,39 +32,96 @@ public final class RunningTransactions {
     record Question() {}
 
     private final Env env;
-
-    /// How many started at each timestamp: stale readers share theirs.
-    private final Map<Timestamp, Integer> starts = new ConcurrentHashMap<>();
+    private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
+    private volatile LongSupplier limitSeconds = () -> AgeLimit.DEFAULT_SECONDS;
 
     public RunningTransactions(Env env) {
         this.env = env;
         env.network().serve(SERVICE, (_, _) -> oldest());
-        env.metrics()
-                .gauge(
-                        "quorate_txn_running",
-                        () -> starts.values().stream().mapToLong(count -> count).sum());
+        env.metrics().gauge("quorate_txn_running", holds::size);
+        env.metrics().gauge("quorate_txn_oldest_hold_seconds", this::oldestHoldSeconds);
     }
 
-    public void began(Timestamp start) {
-        starts.merge(start, 1, Integer::sum);
+    /// See [io.quorate.txn.internal.InternalTransactionManager#setAgeLimit].
+    public void setAgeLimit(LongSupplier seconds) {
+        limitSeconds = seconds;
     }
 
-    public void ended(Timestamp start) {
-        starts.computeIfPresent(start, (_, count) -> count == 1 ? null : count - 1);
+    /// A hold that keeps nothing yet.
+    public Hold newHold() {
+        return new Hold();
     }
 
-    /// The start of the oldest transaction on each node that answers; [Timestamp#MAX] where none runs.
+    /// The oldest held timestamp on each node that answers; [Timestamp#MAX] where there is none.
     Map<NodeId, Timestamp> oldestOn(Collection<NodeId> nodes) {
-        return new Broadcast<>(env, SERVICE, CALL_NANOS, _ -> oldest()).ask(nodes, new Question());
+        return Priority.SYSTEM.call(() ->
+                new Broadcast<>(env, SERVICE, CALL_NANOS, _ -> oldest())
+                        .ask(nodes, new Question()));
     }
 
     private Timestamp oldest() {
-        Timestamp oldest = Timestamp.MAX;
-        for (Timestamp start : starts.keySet()) {
-            if (start.isBefore(oldest)) {
-                oldest = start;
+        return unexpired().map(hold -> hold.oldest).reduce(Timestamp.MAX, Timestamp::min);
+    }
+
+    private long oldestHoldSeconds() {
+        return unexpired().mapToLong(hold -> secondsSince(hold.beganNanos)).max().orElse(0);
+    }
+
+    private Stream<Hold> unexpired() {
+        return holds.stream().filter(hold -> !hold.isExpired());
+    }
+
+    private long secondsSince(long nanos) {
+        return (env.clock().nanos() - nanos) / SECOND_NANOS;
+    }
+
+    /// Keeps the versions that one transaction may read, until it is released or exceeds the [AgeLimit].
+    public final class Hold {
+        private volatile Timestamp oldest = Timestamp.MAX;
+        private volatile long beganNanos;
+
+        // Guarded by this.
+        private long countedFromNanos;
+        private int suspensions;
+        private boolean isExpired;
+
+        private Hold() {}
+
+        /// Keeps the safe point at or below a timestamp. The age counts from the first call.
+        public synchronized void keep(Timestamp timestamp) {
+            boolean isFirst = oldest.equals(Timestamp.MAX);
+            oldest = Timestamp.min(oldest, timestamp);
+            if (isFirst) {
+                countedFromNanos = env.clock().nanos();
+                beganNanos = countedFromNanos;
+                holds.add(this);
             }
         }
-        return oldest;
+
+        public void release() {
+            if (!oldest.equals(Timestamp.MAX)) {
+                holds.remove(this);
+            }
+        }
+
+        /// Once true it stays true, even if the limit is raised: versions and locks may be gone. Only after [#keep].
+        public synchronized boolean isExpired() {
+            if (!isExpired && suspensions == 0) {
+                long seconds = secondsSince(countedFromNanos);
+                isExpired = seconds >= AgeLimit.SECONDS_MIN && seconds >= limitSeconds.getAsLong();
+            }
+            return isExpired;
+        }
+
+        /// See [io.quorate.txn.internal.InternalTransaction#suspendAgeLimit].
+        public synchronized Runnable suspendLimit() {
+            suspensions++;
+            return this::resumeLimit;
+        }
+
+        private synchronized void resumeLimit() {
+            suspensions--;
+            countedFromNanos = env.clock().nanos();
+        }
     }
 }

@@ -21,6 +21,7 @@ import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.commit.CommitMachine.Step;
+import io.quorate.txn.internal.AgeLimit;
 import io.quorate.txn.lock.KeepAlive;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -139,7 +140,7 @@ final class CommitDriver {
     /// A cancel is one more reason why it cannot go on: where it may be committed, the primary is asked all the same.
     CommitOutcome run() {
         if (plan.age().isOverLimit()) {
-            machine.refused(new AbortReason.RolledBack("it is older than an hour"));
+            machine.refused(new AbortReason.RolledBack("it is older than " + AgeLimit.SETTING));
         }
         while (true) {
             try {

@@ -15,6 +15,7 @@ import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.internal.AgeLimit;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockHolders;
@@ -191,7 +192,7 @@ final class Prewriter {
             case KeyError.RolledBack _ ->
                     new PrewriteResult.Refused(new AbortReason.RolledBack("its time had run out"));
             case KeyError.TooOld _ ->
-                    new PrewriteResult.Refused(new AbortReason.RolledBack("it is too old"));
+                    new PrewriteResult.Refused(new AbortReason.RolledBack(AgeLimit.COLLECTED));
             case KeyError.Committed(var commit) -> new PrewriteResult.Committed(commit);
             case KeyError.CommitTooLate(Timestamp refused) -> {
                 // Leases are renewed by the last timestamp that this node has seen.

@@ -12,6 +12,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.internal.AgeLimit;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.Resolution;
 import java.util.ArrayDeque;
@@ -104,7 +105,7 @@ record Validator(
                 case KeyError.Locked(LockInfo lock) -> resolve(lock);
                 case KeyError.WriteConflict(ByteSlice key, _, _) ->
                         new AbortReason.ReadChanged(key);
-                case KeyError.TooOld _ -> new AbortReason.RolledBack("it is too old");
+                case KeyError.TooOld _ -> new AbortReason.RolledBack(AgeLimit.COLLECTED);
                 case KeyError other ->
                         throw Check.unreachable("a validation is not answered by " + other);
             };

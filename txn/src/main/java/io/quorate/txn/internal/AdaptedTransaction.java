@@ -65,6 +65,11 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
     @Override
     public void checkLocks() {}
 
+    @Override
+    public Runnable suspendAgeLimit() {
+        return () -> {};
+    }
+
     // Nested statements.
 
     @Override

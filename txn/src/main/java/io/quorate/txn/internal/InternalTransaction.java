@@ -116,6 +116,11 @@ public interface InternalTransaction extends Transaction {
     /// shows at the commit. It sends every locked key to its region.
     void checkLocks();
 
+    /// Lifts the [AgeLimit] for work whose duration grows with a table, unless the transaction has already expired.
+    ///
+    /// @return restores the limit, which then counts from zero
+    Runnable suspendAgeLimit();
+
     // Statements that a routine runs inside the running one.
 
     /// Puts the running statement aside: its snapshot, its place in the write log and the locks that it has yet to take.

@@ -7,6 +7,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitGraph;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,13 @@ public final class NodeTransactions {
     /// Null for a program's own manager: forwarded statements would bypass it.
     public @Nullable LeafTransactions leaves() {
         return manager instanceof InternalTransactionManager own ? own.leaves() : null;
+    }
+
+    /// A program's own manager keeps its own limit.
+    public void setAgeLimit(LongSupplier seconds) {
+        if (manager instanceof InternalTransactionManager own) {
+            own.setAgeLimit(seconds);
+        }
     }
 
     public PageLoader loader() {

@@ -17,6 +17,7 @@ import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.internal.AgeLimit;
 import io.quorate.txn.lock.LockRequest.OnNewer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -317,7 +318,7 @@ final class LockAcquisition {
             case KeyError.AlreadyExists(ByteSlice key) -> refuseDuplicate(key);
             case KeyError.RolledBack _ ->
                     throw Conflicts.rolledBack("it was silent for too long", false);
-            case KeyError.TooOld _ -> throw Conflicts.rolledBack("it is too old", false);
+            case KeyError.TooOld _ -> throw Conflicts.rolledBack(AgeLimit.COLLECTED, false);
             case KeyError.PessimisticLockNotFound _ -> throw Conflicts.lostLock();
             case KeyError.Committed _ when table.isBorrowed() ->
                     throw Conflicts.rolledBack("it has ended without this statement", false);

@@ -3,14 +3,18 @@ package io.quorate.txn.lock;
 import io.quorate.common.env.Clock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import java.util.function.BooleanSupplier;
 
 /// How long a transaction has been running.
 ///
 /// @param startNanos when `start` was drawn, by this node's clock
+/// @param hasExpired whether its hold on garbage collection has exceeded the limit
 public record TransactionAge(
-        TimestampOracle oracle, Clock clock, Timestamp start, long startNanos) {
-    /// A transaction that runs longer cannot commit.
-    public static final long MILLIS_MAX = 3_600_000;
+        TimestampOracle oracle,
+        Clock clock,
+        Timestamp start,
+        long startNanos,
+        BooleanSupplier hasExpired) {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -25,8 +29,8 @@ public record TransactionAge(
         return Math.max(0, (clock.nanos() - startNanos) / NANOS_PER_MILLI);
     }
 
-    /// A jump of the oracle does not count. If garbage collection has followed it, the regions refuse the transaction.
+    /// Such a transaction cannot commit. A jump of the oracle does not count.
     public boolean isOverLimit() {
-        return elapsedMillis() > MILLIS_MAX;
+        return hasExpired.getAsBoolean();
     }
 }

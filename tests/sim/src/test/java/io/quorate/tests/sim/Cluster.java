@@ -86,6 +86,7 @@ public final class Cluster {
     private final Map<NodeId, Node> nodes = new TreeMap<>();
     private final Map<NodeId, RegionStore> stores = new TreeMap<>();
     private boolean collects = true;
+    private int tickMillis = 50;
 
     /// The map that each node begins with; a spare machine has none until it is admitted.
     private final Map<NodeId, ClusterMap> firstMaps = new TreeMap<>();
@@ -150,6 +151,11 @@ public final class Cluster {
     /// To be called before the world runs.
     public void collectNoGarbage() {
         collects = false;
+    }
+
+    /// Slower Raft ticks make long runs cheaper. To be called before the world runs.
+    public void tickEvery(int millis) {
+        tickMillis = millis;
     }
 
     /// Starts nodes without planted faults.
@@ -422,7 +428,7 @@ public final class Cluster {
         List<NodeId> firstVoters = switches.trustNewDisks() ? NODES : founding.firstVoters();
         RaftStoreConfig config =
                 RaftStoreConfig.standard(CLUSTER_ID)
-                        .withTicks(50, 10, 2)
+                        .withTicks(tickMillis, 10, 2)
                         .withSegments(64 << 10, 16 << 10)
                         .withSnapshots(snapshots)
                         .withFaults(switches.log());

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Statements in a session of their own, as the wire protocol would carry them out.
@@ -39,7 +40,7 @@ public final class SqlConversation implements AutoCloseable {
     /// Carries out one statement and returns its rows; after an error the session is at its sync
     /// point, perhaps in a failed transaction.
     public List<@Nullable Object[]> execute(String sql) {
-        return session.attend(() -> carryOut(sql, ""));
+        return session.attend(() -> carryOut(sql, Stream.empty()));
     }
 
     /// As [#execute(String)], with one parameter in text form.
@@ -48,26 +49,31 @@ public final class SqlConversation implements AutoCloseable {
     public List<@Nullable Object[]> execute(String sql, int type, @Nullable String value) {
         List<@Nullable ByteSlice> values =
                 Collections.singletonList(value == null ? null : ByteSlice.utf8(value));
-        return session.attend(() -> carryOut(sql, new int[] {type}, values, ""));
+        return session.attend(() -> carryOut(sql, new int[] {type}, values, Stream.empty()));
     }
 
     /// Carries out COPY FROM STDIN.
     public void copyIn(String sql, String data) {
+        copyIn(sql, Stream.of(data));
+    }
+
+    /// Takes each piece of the input when the one before it has been sent.
+    public void copyIn(String sql, Stream<String> data) {
         session.attend(() -> carryOut(sql, data));
     }
 
-    private List<@Nullable Object[]> carryOut(String sql, String copyData) {
+    private List<@Nullable Object[]> carryOut(String sql, Stream<String> copyData) {
         return carryOut(sql, new int[0], List.of(), copyData);
     }
 
     private List<@Nullable Object[]> carryOut(
-            String sql, int[] types, List<@Nullable ByteSlice> values, String copyData) {
+            String sql, int[] types, List<@Nullable ByteSlice> values, Stream<String> copyData) {
         List<@Nullable Object[]> rows = new ArrayList<>();
         try (Portal portal =
                 session.bind(session.prepare(sql, types), values, new boolean[values.size()])) {
             session.expectSync();
             if (portal.execute(0, rows::add) instanceof Portal.Outcome.CopyIn(CopyInSink sink)) {
-                sink.data(ByteSlice.utf8(copyData));
+                copyData.map(ByteSlice::utf8).forEach(sink::data);
                 sink.finish();
             }
         } catch (QuorateException error) {

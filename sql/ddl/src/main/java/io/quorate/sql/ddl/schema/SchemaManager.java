@@ -347,9 +347,7 @@ public final class SchemaManager {
 
     /// A transaction that takes no locks before its commit.
     public InternalTransaction beginOptimistic() {
-        return transactions.begin(
-                new TransactionOptions(
-                        Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0));
+        return begin(LockMode.OPTIMISTIC, false);
     }
 
     public PageLoader loader() {
@@ -363,10 +361,16 @@ public final class SchemaManager {
 
     /// A transaction of the catalog's own.
     public InternalTransaction begin(boolean readOnly) {
+        return begin(LockMode.PESSIMISTIC, readOnly);
+    }
 
-        return transactions.begin(
-                new TransactionOptions(
-                        Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, readOnly, false, 0));
+    /// These transactions never wait for a client, and may scan a whole table, so they have no age limit.
+    private InternalTransaction begin(LockMode mode, boolean readOnly) {
+        InternalTransaction transaction =
+                transactions.begin(
+                        new TransactionOptions(Isolation.READ_COMMITTED, mode, readOnly, false, 0));
+        transaction.suspendAgeLimit();
+        return transaction;
     }
 
     /// Reads and installs the newest catalog.

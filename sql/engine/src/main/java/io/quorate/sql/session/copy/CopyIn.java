@@ -158,19 +158,25 @@ final class CopyIn implements CopyInSink {
 
     @Override
     public void data(ByteSlice piece) {
+        Runnable resumeAgeLimit = statement.transaction().suspendAgeLimit();
         try {
             decoder.data(piece);
         } catch (QuorateException error) {
             throw visible.apply(error);
+        } finally {
+            resumeAgeLimit.run();
         }
     }
 
     @Override
     public String finish() {
+        Runnable resumeAgeLimit = statement.transaction().suspendAgeLimit();
         try {
             return finishRows();
         } catch (QuorateException error) {
             throw visible.apply(error);
+        } finally {
+            resumeAgeLimit.run();
         }
     }
 

@@ -223,11 +223,13 @@ public final class StatementRunner {
                         new Attempts<>() {
                             @Override
                             public T run() {
+                                Runnable resumeAgeLimit = changes.transaction().suspendAgeLimit();
                                 isChangingSchema = true;
                                 try {
                                     return changes.runStatement(statement);
                                 } finally {
                                     isChangingSchema = false;
+                                    resumeAgeLimit.run();
                                 }
                             }
 

@@ -3,6 +3,7 @@ package io.quorate.sql.session.setting;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.txn.internal.AgeLimit;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -16,9 +17,16 @@ public final class ClusterSettings {
     /// The outcome of a commit can be asked for ten minutes, so no less is kept.
     private static final NumberRule RETENTION = new NumberRule(true, "s", 600, 30 * 86_400);
 
+    private static final NumberRule AGE =
+            new NumberRule(true, "s", AgeLimit.SECONDS_MIN, 365 * 86_400);
+
     /// By lower-case name.
     static final Map<String, SettingDefinition> ALL =
-            Map.of(HISTORY_RETENTION, define(HISTORY_RETENTION, "10min", RETENTION));
+            Map.of(
+                    HISTORY_RETENTION,
+                    define(HISTORY_RETENTION, "10min", RETENTION),
+                    AgeLimit.SETTING,
+                    define(AgeLimit.SETTING, "1d", AGE));
 
     private ClusterSettings() {}
 
@@ -48,6 +56,14 @@ public final class ClusterSettings {
                         .accept(
                                 new ValueRule.Input(
                                         name, value, definition.defaultValue(), warnings));
+    }
+
+    /// The [AgeLimit].
+    ///
+    /// @param catalog null before the node has read one
+    public static long transactionAgeSecondsMax(@Nullable Catalog catalog) {
+        String value = catalog == null ? null : catalog.settings().get(AgeLimit.SETTING);
+        return value == null ? AgeLimit.DEFAULT_SECONDS : AGE.amount(value);
     }
 
     /// For how long old versions are to be kept; 0 if that is left to the collector's default.

@@ -133,11 +133,13 @@ final class Snapshots {
         Timestamp snapshot = timestampOf(asOf.time());
         return () -> {
             Catalog catalog = catalogAt(snapshot);
+            InternalTransaction reader = services.transactions().beginAt(READER, snapshot);
+            reader.suspendAgeLimit();
             return new PastRows(
                     session.transactions(),
                     portals.runner(),
                     parent,
-                    services.transactions().beginAt(READER, snapshot),
+                    reader,
                     catalog,
                     new RowStatement(
                             schema ->

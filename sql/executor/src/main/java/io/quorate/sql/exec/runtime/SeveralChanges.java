@@ -146,6 +146,11 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     }
 
     @Override
+    public Runnable suspendAgeLimit() {
+        return transaction.suspendAgeLimit();
+    }
+
+    @Override
     public void checkLocks() {
         transaction.checkLocks();
     }

@@ -120,8 +120,8 @@ class ClocksTest {
     }
 
     @Test
-    void aTransactionIsRefusedOnceGarbageCollectionHasFollowedTheJump() {
-        open(VersionRange.SUPPORTED, new Engines(new GarbageConfig(5_000, 1_000_000_000L)));
+    void beforeVersion4GarbageCollectionFollowsAJumpOfOverAnHour() {
+        open(new VersionRange(2, 3), new Engines(new GarbageConfig(5_000, 1_000_000_000L)));
         query("CREATE TABLE busy AS SELECT 1 AS n");
         clients.start(1, sql -> sql.run("UPDATE busy SET n = n + 1"));
         clients.alone(sql -> {
