@@ -5,6 +5,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionDescriptor;
@@ -41,6 +42,22 @@ record RegionLeaders(Env env, RegionClient client) {
 
     boolean ask(@Nullable NodeId node, ReshapeRequest request) {
         return Boolean.TRUE.equals(call(node, ReshapeRequest.SERVICE, request));
+    }
+
+    /// Asks the leader of a region that was just split off to [scatter][ReshapeRequest.Scatter] it.
+    void scatter(ByteSlice start, int nodes) {
+        if (!ClusterFeature.SCATTERED_LOADS.isActive(env)
+                || client.regionOf(start).replicas().size() >= nodes) {
+            return;
+        }
+        Retries retries = new Retries(env, SPLIT_NANOS);
+        do {
+            RegionStatus status = locate(start);
+            if (status.region().range().start().equals(start)
+                    && ask(status.leader(), new ReshapeRequest.Scatter(status.region().id()))) {
+                return;
+            }
+        } while (retries.pause());
     }
 
     /// Splits a region at ascending keys, unless they no longer lie inside one.

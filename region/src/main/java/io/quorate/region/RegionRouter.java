@@ -8,6 +8,8 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.admission.WriteAdmission;
+import io.quorate.region.admission.WriteCost;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
@@ -64,6 +66,7 @@ public final class RegionRouter implements RegionClient, RegionCaller {
     private final @Nullable LocalRegions local;
     private final RouteCache cache = new RouteCache();
     private final RegionFinder finder;
+    private final Supplier<List<NodeId>> nodes;
     private final @Nullable PreSplitter preSplitter;
 
     /// @param local the regions of this node; null where it has none
@@ -81,6 +84,7 @@ public final class RegionRouter implements RegionClient, RegionCaller {
             KeyGroups groups) {
         this.env = env;
         this.local = local;
+        this.nodes = nodes;
         finder =
                 new RegionFinder(
                         env,
@@ -196,7 +200,10 @@ public final class RegionRouter implements RegionClient, RegionCaller {
     @Override
     public void splitAhead(ByteSlice key) {
         if (preSplitter != null) {
-            new RegionLeaders(env, this).split(List.of(key));
+            RegionLeaders leaders = new RegionLeaders(env, this);
+            if (leaders.split(List.of(key))) {
+                leaders.scatter(key, nodes.get().size());
+            }
         }
     }
 
@@ -364,7 +371,7 @@ public final class RegionRouter implements RegionClient, RegionCaller {
             long waitNanos =
                     toSend instanceof RegionRequest.PessimisticLock lock
                             ? Math.max(0, lock.waitMillis()) * NANOS_PER_MILLI
-                            : 0;
+                            : WriteCost.of(toSend).extraNanos();
             return env.network().call(target, RegionServices.REGION, call, tryNanos + waitNanos);
         }
 
@@ -429,6 +436,9 @@ public final class RegionRouter implements RegionClient, RegionCaller {
                 }
                 case RegionError.ServerBusy busy -> {
                     why = target + " is busy: " + busy.why();
+                    if (busy.equals(WriteAdmission.THROTTLED)) {
+                        retries.restart();
+                    }
                     yield new Next.TryLater();
                 }
                 case RegionError.Undetermined _ -> {

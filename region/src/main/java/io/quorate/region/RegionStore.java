@@ -12,6 +12,8 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.region.admission.WriteAdmission;
+import io.quorate.region.admission.WriteCost;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
@@ -100,7 +102,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final ClosedRecorder recorder;
     private final TimestampCloser closer;
     private final StoreMaintenance maintenance;
-    private final WriteThrottle throttle;
+    private final WriteAdmission admission;
     private final StoreRanges ranges;
     private final MergedReplicas merged;
     private final StoreBirth birth;
@@ -147,7 +149,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
         // A flush lets the log before it go.
         monitor = new EngineMonitor(env, engine, groups.diskReserve(), flushLoop::flushSoon);
-        throttle = new WriteThrottle(env, monitor::backlog);
+        admission = new WriteAdmission(env, groups, monitor::backlog);
         sweepLoop = new SweepLoop(env, replicas::get);
         reclaimLoop = new ReclaimLoop(env, engine, () -> !groups.diskReserve().isLow());
         ColumnCache columnCache =
@@ -221,6 +223,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         sweepLoop.start();
         reclaimLoop.start();
         monitor.start();
+        admission.start(replicas::get);
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
         env.network()
                 .serve(
@@ -246,11 +249,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         this::locationOf,
                         management.directoryHost());
         repeat("region-report", REPORT_NANOS, reporter::report);
-        throttle.listen();
+
         repeat(
-                "region-backlog",
-                WriteThrottle.ANNOUNCE_NANOS,
-                () -> throttle.announce(management.nodes()));
+                "region-admission",
+                WriteAdmission.ROUND_NANOS,
+                () -> admission.round(management.nodes()));
         repeat("region-close", TimestampCloser.ROUND_NANOS, closer::round);
         managers.add(
                 Periodic.startSyncing(
@@ -313,6 +316,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                                                     merges.confirm(confirm);
                                             case ReshapeRequest.Split split ->
                                                     splitter.split(split);
+                                            case ReshapeRequest.Scatter scatter ->
+                                                    splitter.scatter(scatter.region());
                                         });
         StaleReplicas stale =
                 new StaleReplicas(
@@ -359,23 +364,32 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         if (replica == null) {
             return absent(request.header().region());
         }
+        long usualNanos = Math.min(timeoutNanos, options.requestTimeoutNanos());
         if ((request instanceof RegionRequest.Prewrite
                         || request instanceof RegionRequest.Ingest
                         || request instanceof RegionRequest.Load)
                 && replica.isLeading()) {
+            WriteCost cost = WriteCost.of(request);
             RegionError refusal = monitor.refusal();
             if (refusal != null) {
-                return refusal;
+                return cost.isBulk() && refusal instanceof RegionError.ServerBusy
+                        ? WriteAdmission.THROTTLED
+                        : refusal;
             }
             GroupId group = request.header().region().group();
             if (!groups.hasRoomFor(group)
                     && !(mayUseReserve(request) && groups.hasReserveFor(group))) {
                 return new RegionError.DiskFull();
             }
-            if (!throttle.admit(request, replica.descriptor().replicas())) {
-                return new RegionError.ServerBusy("writes are slowed down for compaction");
-            }
+            return admission.run(
+                    cost,
+                    replica.descriptor(),
+                    () -> executeOn(replica, call, usualNanos + cost.extraNanos()));
         }
+        return executeOn(replica, call, usualNanos);
+    }
+
+    private RegionReply executeOn(RegionReplica replica, RegionCall call, long timeoutNanos) {
         RegionCall complete = call;
         if (call.drawsTimestamp()) {
             try {
@@ -385,7 +399,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             }
         }
         try {
-            return replica.handle(complete, Math.min(timeoutNanos, options.requestTimeoutNanos()));
+            return replica.handle(complete, timeoutNanos);
         } catch (InvariantBroken broken) {
             // The thread may be that of a statement, which survives other failed checks.
             throw broken.fatal();
@@ -509,6 +523,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         maintenance.close();
         engine.stopWaiting();
         reclaimLoop.stop();
+        admission.stop();
         monitor.stop();
         sweepLoop.stop();
         flushLoop.stop();

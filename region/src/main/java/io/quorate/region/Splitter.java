@@ -3,16 +3,21 @@ package io.quorate.region;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.ProposeResult;
+import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.replica.RegionReplica;
+import io.quorate.region.split.ScatterTargets;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +31,9 @@ import org.slf4j.LoggerFactory;
 final class Splitter {
     private static final Logger log = LoggerFactory.getLogger(Splitter.class);
     private static final long SPLIT_NANOS = 5_000_000_000L;
+
+    /// Only a region below this part of the maximum size is scattered.
+    private static final int SCATTERED_SHARE = 16;
 
     private final Env env;
     private final RaftStore groups;
@@ -97,6 +105,31 @@ final class Splitter {
                     noIds.message());
             return false;
         }
+    }
+
+    /// Answers [ReshapeRequest.Scatter]. It adds a learner, which placement then swaps for the fullest follower.
+    boolean scatter(RegionId region) {
+        RegionReplica replica = replicas.get(region);
+        RaftGroup group = groups.group(region.group());
+        if (replica == null || group == null || !replica.isLeading()) {
+            return false;
+        }
+        NodeId target =
+                ScatterTargets.choose(
+                        groups.nodes(), group.status().members(), env.node(), env.random());
+        long smallBytes = management.split().regionBytesMax() / SCATTERED_SHARE;
+        if (target == null
+                || replica.size().bytes(() -> replica.descriptor().range(), smallBytes)
+                        >= smallBytes) {
+            return true;
+        }
+        boolean isAdded =
+                replica.changeMembers(MemberChange.addLearner(target), SPLIT_NANOS)
+                        instanceof ProposeResult.Applied;
+        if (isAdded) {
+            log.info("scatter region={} to={}", region, target);
+        }
+        return isAdded;
     }
 
     private void splitByLoad() {

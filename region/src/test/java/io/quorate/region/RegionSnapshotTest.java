@@ -20,7 +20,6 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimDisk;
 import io.quorate.tso.api.Timestamp;
@@ -28,10 +27,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// A store was away until the logs of its regions were cut short, and comes back.
@@ -192,40 +189,6 @@ class RegionSnapshotTest {
                 assertThat(cluster.counted("quorate_raftstore_voting_replicas_count")).isEqualTo(6);
                 assertThat(cluster.world().halts()).isEmpty();
             }
-        }
-    }
-
-    @Test
-    void aFollowerThatIsBehindSlowsWritersDownUntilItCatchesUp() {
-        try (RegionCluster cluster = cluster(61)) {
-            Env env = cluster.world().env();
-            RegionClient client = new RegionRouter(env, null, () -> RegionCluster.NODES);
-            cluster.awaitRunning(AWAY);
-            NodeId leader = cluster.awaitLeader(ByteSlice.utf8("a"));
-            MemoryEngine engine =
-                    (MemoryEngine) cluster.node(new NodeId(leader.value() % 3 + 1)).engine();
-            List<Long> millis = new ArrayList<>();
-            for (double backlog : List.of(1.0, 0.0)) {
-                engine.setBacklog(backlog);
-                cluster.world().runFor(Duration.ofSeconds(3));
-                long began = cluster.world().nowNanos();
-                cluster.world()
-                        .run(
-                                env,
-                                () ->
-                                        IntStream.range(0, 6)
-                                                .forEach(i ->
-                                                        write(
-                                                                cluster,
-                                                                client,
-                                                                "k" + i,
-                                                                "v".repeat(400_000))));
-                millis.add((cluster.world().nowNanos() - began) / 1_000_000);
-            }
-
-            assertThat(millis.getFirst()).as("2 MB at the lowest rate").isGreaterThan(900);
-            assertThat(millis.getLast()).isLessThan(450);
-            assertThat(cluster.leaderOf(ByteSlice.utf8("a"))).isEqualTo(leader);
         }
     }
 

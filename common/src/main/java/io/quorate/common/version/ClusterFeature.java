@@ -56,6 +56,8 @@ public enum ClusterFeature {
     BOUND_BODIES(4, "a routine with a bound body"),
     AUTOMATIC_PARTITION_UPGRADE(4, "the automatic conversion of partitions"),
     EXTENSION_OWNERS(4, "the owner of an extension"),
+    BULK_FLOW_CONTROL(4, "flow control for bulk writes"),
+    SCATTERED_LOADS(4, "the scattering of a new region"),
     NEWEST_SECTION(4, "the separate storage of newest versions"),
     LONG_TRANSACTIONS(4, "a transaction of over an hour"),
     JOBS(4, "a job on several nodes"),

@@ -5,6 +5,7 @@ import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.env.Network.Service;
 import io.quorate.region.api.RegionHeader;
+import io.quorate.region.api.RegionId;
 import java.util.List;
 
 /// What stores ask of each other when they change boundaries by themselves. Answered by whether it was done.
@@ -27,4 +28,8 @@ public sealed interface ReshapeRequest {
     /// To a leader: a split at boundaries that are not manual.
     @Tag(3)
     record Split(RegionHeader region, List<ByteSlice> at) implements ReshapeRequest {}
+
+    /// To the leader of a new region: moves a replica to an emptier node, if there is one, before a load fills it.
+    @Tag(4)
+    record Scatter(RegionId region) implements ReshapeRequest {}
 }

@@ -10,14 +10,19 @@ public final class Retries {
     private static final long MOST_NANOS = 100_000_000L;
 
     private final Env env;
-    private final long beginNanos;
-    private final long deadlineNanos;
+    private final long timeoutNanos;
+    private long beginNanos;
     private long nextNanos = FIRST_NANOS;
 
     public Retries(Env env, long timeoutNanos) {
         this.env = env;
         beginNanos = env.clock().nanos();
-        deadlineNanos = beginNanos + timeoutNanos;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    /// Starts the timeout again.
+    public void restart() {
+        beginNanos = env.clock().nanos();
     }
 
     public long spentNanos() {
@@ -26,7 +31,7 @@ public final class Retries {
 
     /// None for work that was cancelled.
     public long leftNanos() {
-        return Cancellation.isWanted() ? 0 : Math.max(0, deadlineNanos - env.clock().nanos());
+        return Cancellation.isWanted() ? 0 : Math.max(0, timeoutNanos - spentNanos());
     }
 
     /// False, at once, if the time is up.

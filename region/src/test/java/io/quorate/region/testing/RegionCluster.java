@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -56,6 +57,7 @@ public final class RegionCluster implements AutoCloseable {
     private final RaftStoreConfig raft;
     private final TreeMap<NodeId, MemoryStorage> storages = new TreeMap<>();
     private final TreeMap<NodeId, Node> nodes = new TreeMap<>();
+    private final TreeMap<NodeId, MemoryEngine> engines = new TreeMap<>();
     private final CountingOracle oracle = new CountingOracle();
     private boolean keepsMembers;
     private final Set<NodeId> rebuilt = new HashSet<>();
@@ -183,6 +185,10 @@ public final class RegionCluster implements AutoCloseable {
         restart(id);
     }
 
+    public void setBacklog(NodeId id, double share) {
+        Objects.requireNonNull(engines.get(id)).setBacklog(share);
+    }
+
     public void restart(NodeId id) {
         world.machine(id).restart();
     }
@@ -293,7 +299,9 @@ public final class RegionCluster implements AutoCloseable {
             throw new AssertionError("no storage for " + env.node());
         }
         RaftStore rafts = new RaftStore(env, raft);
-        StorageEngine engine = new MemoryEngine(storage);
+        MemoryEngine unhooked = new MemoryEngine(storage);
+        engines.put(env.node(), unhooked);
+        StorageEngine engine = unhooked;
         BiConsumer<NodeId, String> hook = beforeEngineCall;
         if (hook != null) {
             engine = hooked(engine, method -> hook.accept(env.node(), method));

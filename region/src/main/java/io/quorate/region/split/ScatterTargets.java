@@ -1,0 +1,47 @@
+package io.quorate.region.split;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.RandomSource;
+import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses a node for a replica of a region that a load is about to fill. The next region inherits the choice and replaces
+/// another follower, so a load passes over all nodes.
+public final class ScatterTargets {
+    private ScatterTargets() {}
+
+    /// A node with fewer replicas than a follower that it can replace without crowding a zone; null if there is none, or if
+    /// the members are changing. The choice is random, because the counts are a moment old and other loads choose too.
+    public static @Nullable NodeId choose(
+            List<NodeStatus> nodes, Membership members, NodeId leader, RandomSource random) {
+        if (members.isJoint() || members.all().size() != members.voters().size()) {
+            return null;
+        }
+        List<NodeStatus> voters =
+                nodes.stream().filter(each -> members.contains(each.node().id())).toList();
+        List<NodeStatus> targets =
+                nodes.stream()
+                        .filter(each ->
+                                each.liveness() == NodeStatus.Liveness.LIVE
+                                        && each.node().state() == NodeRecord.State.ACTIVE
+                                        && !voters.contains(each))
+                        .filter(each ->
+                                voters.stream()
+                                        .anyMatch(voter ->
+                                                !voter.node().id().equals(leader)
+                                                        && mayReplace(each, voter, voters)))
+                        .toList();
+        return targets.isEmpty() ? null : targets.get(random.nextInt(targets.size())).node().id();
+    }
+
+    private static boolean mayReplace(
+            NodeStatus target, NodeStatus follower, List<NodeStatus> voters) {
+        String zone = target.node().zone();
+        return target.replicas() < follower.replicas()
+                && (zone.equals(follower.node().zone())
+                        || voters.stream().noneMatch(voter -> voter.node().zone().equals(zone)));
+    }
+}
