@@ -24,11 +24,11 @@ import io.quorate.raftstore.driver.Opening;
 import io.quorate.raftstore.driver.RaftLoop;
 import io.quorate.raftstore.driver.Replica;
 import io.quorate.raftstore.driver.StoreMetrics;
+import io.quorate.raftstore.driver.StoreThreads;
 import io.quorate.raftstore.driver.WriteTask;
 import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.liveness.LivenessLoop;
-import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.log.LogBatch;
 import io.quorate.raftstore.log.LogConfig;
@@ -42,6 +42,7 @@ import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.snapshot.SnapshotReceiver;
 import io.quorate.raftstore.snapshot.SnapshotSender;
+import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.Newcomer;
 import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.raftstore.wire.Removed;
@@ -50,7 +51,9 @@ import io.quorate.raftstore.wire.SnapshotRequest;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -71,11 +74,7 @@ public final class RaftStore implements Closeable {
     private final RaftLog log;
     private final DiskReserve reserve;
     private final LogWriter writer;
-    private final Tasks.Task writerTask;
-    private final List<RaftLoop> loops = new ArrayList<>();
-    private final List<Tasks.Task> loopTasks = new ArrayList<>();
-    private final List<Applier> appliers = new ArrayList<>();
-    private final List<Tasks.Task> applierTasks = new ArrayList<>();
+    private final StoreThreads threads;
     private final ConcurrentSkipListMap<GroupId, Replica> replicas = new ConcurrentSkipListMap<>();
     private final GroupFeed changes = new GroupFeed(replicas.keySet());
     private final GroupFeed requests = new GroupFeed(replicas.keySet());
@@ -134,18 +133,8 @@ public final class RaftStore implements Closeable {
                         env,
                         log,
                         config.writeBytesMax(),
-                        group -> loopOf(group).post(new LoopEvent.HoldsUpLog(group)));
-        this.writerTask = writer.start();
-        for (int number = 0; number < config.appliers(); number++) {
-            Applier applier = new Applier(env, number, files);
-            appliers.add(applier);
-            applierTasks.add(applier.start());
-        }
-        for (int number = 0; number < config.shards(); number++) {
-            RaftLoop loop = new RaftLoop(env, config.driver(), number, writer, files, this::forget);
-            loops.add(loop);
-            loopTasks.add(loop.start());
-        }
+                        group -> post(group, new LoopEvent.HoldsUpLog(group)));
+        this.threads = new StoreThreads(env, config.driver(), writer, files, this::forget);
         this.livenessTask = livenessLoop.start();
         SnapshotReceiver receiver =
                 new SnapshotReceiver(
@@ -156,16 +145,16 @@ public final class RaftStore implements Closeable {
                 .listen(
                         Newcomer.TOPIC,
                         (from, newcomer) ->
-                                loopOf(newcomer.group())
-                                        .post(new LoopEvent.NewcomerHeard(newcomer.group(), from)));
+                                post(
+                                        newcomer.group(),
+                                        new LoopEvent.NewcomerHeard(newcomer.group(), from)));
         env.network()
                 .listen(
                         Removed.TOPIC,
                         (_, removed) ->
-                                loopOf(removed.group())
-                                        .post(
-                                                new LoopEvent.Removed(
-                                                        removed.group(), removed.index())));
+                                post(
+                                        removed.group(),
+                                        new LoopEvent.Removed(removed.group(), removed.index())));
     }
 
     /// Runs this node's replica of a group. All voters open it with the same voters, which include
@@ -271,7 +260,7 @@ public final class RaftStore implements Closeable {
     public void drop(GroupId group) {
         Replica replica = replicas.get(group);
         if (replica != null) {
-            loopOf(group).post(new LoopEvent.DropAsked(replica));
+            replica.loop().post(new LoopEvent.DropAsked(replica));
         }
     }
 
@@ -279,7 +268,7 @@ public final class RaftStore implements Closeable {
     public void dropIfUnwanted(GroupId group) {
         Replica replica = replicas.get(group);
         if (replica != null) {
-            loopOf(group).post(new LoopEvent.DropIfUnwantedAsked(replica));
+            replica.loop().post(new LoopEvent.DropIfUnwantedAsked(replica));
         }
     }
 
@@ -307,7 +296,7 @@ public final class RaftStore implements Closeable {
     /// Has the log remember something of itself, before anything that is written later.
     private void note(@Nullable LogBatch about) {
         if (about != null) {
-            WriteTask task = new WriteTask(loops.getFirst());
+            WriteTask task = new WriteTask(threads.loops().getFirst());
             task.batch().addAll(about);
             writer.post(task);
         }
@@ -326,8 +315,8 @@ public final class RaftStore implements Closeable {
             boolean isFresh,
             StateMachine stateMachine) {
         Check.that(!replicas.containsKey(group), "%s is opened once", group);
-        RaftLoop loop = loopOf(group);
-        Applier applier = appliers.get(Math.floorMod(group.value(), appliers.size()));
+        RaftLoop loop = threads.assignLoop();
+        Applier applier = threads.assignApplier(group);
         boolean damaged = isDamaged(group);
         boolean isLost =
                 damaged
@@ -442,14 +431,13 @@ public final class RaftStore implements Closeable {
     /// Waits until the log durably holds every entry that regions have applied so far, and says that it is committed.
     /// False if the time passed first, or a replica is being destroyed.
     public boolean recordCommits(long timeoutNanos) {
-        for (RaftLoop loop : loops) {
-            Promise<Boolean> durable = new Promise<>();
-            loop.post(new LoopEvent.CommitsAsked(durable));
-            if (!Boolean.TRUE.equals(durable.await(env, timeoutNanos))) {
-                return false;
-            }
+        List<Promise<Boolean>> recorded = new ArrayList<>();
+        for (RaftLoop loop : threads.loops()) {
+            recorded.add(new Promise<>());
+            loop.post(new LoopEvent.CommitsAsked(recorded.getLast()));
         }
-        return true;
+        return recorded.stream()
+                .allMatch(durable -> Boolean.TRUE.equals(durable.await(env, timeoutNanos)));
     }
 
     /// The state of this store's disk. Whoever runs the storage engine updates it.
@@ -518,7 +506,7 @@ public final class RaftStore implements Closeable {
         @Override
         public List<ReplicaProgress> progress() {
             List<ReplicaProgress> all = new ArrayList<>();
-            for (RaftLoop loop : loops) {
+            for (RaftLoop loop : threads.loops()) {
                 Promise<List<ReplicaProgress>> promise = new Promise<>();
                 loop.post(new LoopEvent.ProgressAsked(promise));
                 List<ReplicaProgress> some = promise.await(env, PROGRESS_TIMEOUT_NANOS);
@@ -547,7 +535,7 @@ public final class RaftStore implements Closeable {
 
         @Override
         public long applyNanos() {
-            return appliers.stream().mapToLong(Applier::busyNanos).sum() / appliers.size();
+            return threads.busiestNanos();
         }
 
         @Override
@@ -583,12 +571,7 @@ public final class RaftStore implements Closeable {
         sender.close();
         livenessLoop.stop();
         livenessTask.join();
-        loops.forEach(RaftLoop::stop);
-        loopTasks.forEach(Tasks.Task::join);
-        writer.stop();
-        writerTask.join();
-        appliers.forEach(Applier::stop);
-        applierTasks.forEach(Tasks.Task::join);
+        threads.close();
         try {
             log.close();
         } catch (IOException e) {
@@ -603,15 +586,12 @@ public final class RaftStore implements Closeable {
     }
 
     private void supportChanged() {
-        loops.forEach(loop -> loop.post(new LoopEvent.SupportChanged()));
+        threads.loops().forEach(loop -> loop.post(new LoopEvent.SupportChanged()));
     }
 
     /// Sends a probe through every thread that groups need.
     private void probe(Runnable whenThrough) {
-        Probe probe = new Probe(1 + loops.size() + appliers.size(), whenThrough);
-        writer.probe(probe);
-        loops.forEach(loop -> loop.post(new LoopEvent.Probed(probe)));
-        appliers.forEach(applier -> applier.post(new Applier.Work.Probed(probe)));
+        threads.probe(config.supportTimes().askNanos(), whenThrough);
     }
 
     private void forget(Replica replica) {
@@ -666,18 +646,31 @@ public final class RaftStore implements Closeable {
 
         @Override
         public void arrived(GroupId group, Message.InstallSnapshot install) {
-            loopOf(group).post(new LoopEvent.SnapshotArrived(group, install));
+            post(group, new LoopEvent.SnapshotArrived(group, install));
         }
     }
 
-    private RaftLoop loopOf(GroupId group) {
-        return loops.get(Math.floorMod(group.value(), loops.size()));
+    /// Posts to the loop of a group, if that is open.
+    private void post(GroupId group, LoopEvent event) {
+        Replica replica = replicas.get(group);
+        if (replica != null) {
+            replica.loop().post(event);
+        }
     }
 
     private void receive(RaftBatch batch) {
         unknown.look(batch, replicas::containsKey);
-        for (RaftLoop loop : loops) {
-            loop.post(new LoopEvent.Received(batch));
+        if (threads.loops().size() == 1) {
+            threads.loops().getFirst().post(new LoopEvent.Received(batch.groups()));
+            return;
         }
+        Map<RaftLoop, List<GroupMessages>> parts = new LinkedHashMap<>();
+        for (GroupMessages messages : batch.groups()) {
+            Replica replica = replicas.get(messages.group());
+            if (replica != null) {
+                parts.computeIfAbsent(replica.loop(), _ -> new ArrayList<>()).add(messages);
+            }
+        }
+        parts.forEach((loop, part) -> loop.post(new LoopEvent.Received(part)));
     }
 }

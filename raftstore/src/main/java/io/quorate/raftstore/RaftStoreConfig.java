@@ -37,6 +37,10 @@ public record RaftStoreConfig(
         SnapshotConfig snapshots,
         FaultSwitches faults) {
     private static final long NANOS_PER_MILLI = 1_000_000L;
+    private static final int THREADS_MAX = 16;
+
+    /// A loop's cache has to hold a few bulk entries until they are committed.
+    private static final long LOOP_CACHE_BYTES_MIN = 8 << 20;
 
     public RaftStoreConfig {
         Check.that(tickMillis > 0, "a tick takes time");
@@ -54,6 +58,8 @@ public record RaftStoreConfig(
                 tickMillis,
                 electionTicks,
                 heartbeatTicks,
+                shards,
+                appliers,
                 entryCacheBytesMax / shards,
                 uncommittedBytesMax);
     }
@@ -105,6 +111,25 @@ public record RaftStoreConfig(
                 segment,
                 extent,
                 entryCacheBytesMax,
+                uncommittedBytesMax,
+                writeBytesMax,
+                snapshots,
+                faults);
+    }
+
+    /// With a loop for every four processors, and an applier for every two.
+    public RaftStoreConfig withProcessors(int processors) {
+        int loops = Math.clamp(processors / 4, 1, THREADS_MAX);
+        return new RaftStoreConfig(
+                clusterId,
+                tickMillis,
+                electionTicks,
+                heartbeatTicks,
+                loops,
+                Math.clamp(processors / 2, 1, THREADS_MAX),
+                segmentBytes,
+                extentBytes,
+                Math.max(entryCacheBytesMax, loops * LOOP_CACHE_BYTES_MIN),
                 uncommittedBytesMax,
                 writeBytesMax,
                 snapshots,

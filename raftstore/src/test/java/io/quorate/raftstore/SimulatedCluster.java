@@ -195,10 +195,23 @@ final class SimulatedCluster implements AutoCloseable {
                 if (damage.test(world.machine(node).disk(), random)) {
                     damagedLogs++;
                 }
+                awaitCopiesBeside(node);
                 world.machine(node).restart();
                 // Whoever has to find out that something is missing is given time to.
                 world.env().tasks().sleepNanos(2_000_000_000);
             }
+        }
+    }
+
+    /// A voter that has lost entries without knowing it could elect a member that lacks them too. No protocol survives that,
+    /// so it stays down until both others have what was committed.
+    private void awaitCopiesBeside(NodeId down) {
+        long committed = chosen.lastKey();
+        while (lives.entrySet().stream()
+                .anyMatch(life ->
+                        !life.getKey().equals(down)
+                                && life.getValue().machine.appliedIndex() < committed)) {
+            world.env().tasks().sleepNanos(10_000_000);
         }
     }
 
@@ -354,7 +367,8 @@ final class SimulatedCluster implements AutoCloseable {
     private void start(Env env) {
         lives.remove(env.node());
         try {
-            RaftStore store = new RaftStore(env, config);
+            RaftStore store =
+                    new RaftStore(env, config.withProcessors(1 + env.random().nextInt(16)));
             if (damagedLogs == 0 && store.isDamaged(GROUP)) {
                 throw new AssertionError("takes the end of a life for rot: " + env.node());
             }

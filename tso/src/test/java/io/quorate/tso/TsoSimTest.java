@@ -173,6 +173,7 @@ class TsoSimTest {
                     new RaftStore(
                             env,
                             RaftStoreConfig.standard(1)
+                                    .withProcessors(1 + env.random().nextInt(16))
                                     .withTicks(20, 10, 2)
                                     .withSegments(1 << 20, 1 << 16));
             running.put(env.node(), new TsoNode(env, store, NODES, NODES));

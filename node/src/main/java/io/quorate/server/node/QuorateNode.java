@@ -145,7 +145,12 @@ public final class QuorateNode implements AutoCloseable {
                 Founding.await(
                         boundTemporaryFiles(machine, descriptors), directory, placement.replicas());
         env = founding.env();
-        raft = new RaftStore(env, RaftStoreConfig.standard(clusterId));
+        raft =
+                new RaftStore(
+                        env,
+                        RaftStoreConfig.standard(clusterId)
+                                .withProcessors(
+                                        Runtime.getRuntime().availableProcessors() / heap.nodes()));
         tso = new TsoNode(env, raft, founding.firstVoters(), directory);
         registry = tso.registry();
         Path engineDirectory = Path.of(env.disk().machinePath(ENGINE_DIRECTORY));

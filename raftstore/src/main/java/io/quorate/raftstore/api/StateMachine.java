@@ -44,6 +44,12 @@ public interface StateMachine {
         return false;
     }
 
+    /// Whether applying this entry may take many milliseconds however small it is. Such entries, and large ones, are applied
+    /// on a thread for which other groups do not wait.
+    default boolean isSlow(ByteSlice data) {
+        return false;
+    }
+
     /// The group that placement is to give the same voters as this one, for a merge; null if there is none. Asked of
     /// the leader, on any thread. After a change, mark the group in [io.quorate.raftstore.RaftStore#changes].
     default @Nullable GroupId mergePartner() {

@@ -1,6 +1,7 @@
 package io.quorate.raftstore.driver;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.raft.message.Entry;
 import io.quorate.raftstore.raft.message.Message;
@@ -15,7 +16,7 @@ import java.util.Map;
 /// replicas. So a store whose appends are *spare* gets one batch per [#INTERVAL_NANOS] at most; the first after a pause leaves
 /// at once. To Raft this is a slow network.
 ///
-/// The stores whose acknowledgements last arrived in time to count are preferred. All groups of a loop share that order, or
+/// The stores whose acknowledgements last arrived in time to count are preferred. All groups of a store share that order, or
 /// each store would be needed by one of them. Every batch is a new race, so a preferred store that fails or slows down
 /// delays commits by one interval.
 final class AppendPacer {
@@ -26,7 +27,7 @@ final class AppendPacer {
 
     private final Mail outgoing;
 
-    /// The preferred ones first.
+    private final FollowerOrder order;
     private final List<Store> stores = new ArrayList<>(2);
 
     private static final class Store {
@@ -45,31 +46,33 @@ final class AppendPacer {
         }
     }
 
-    AppendPacer(Mail outgoing) {
+    AppendPacer(Mail outgoing, FollowerOrder order) {
+        this.order = order;
         this.outgoing = outgoing;
     }
 
     /// A store has acknowledged entries that were not committed yet. It overtakes the group's other voters, but need not be
     /// faster than the stores ahead of those.
     void usefulAck(long from, Membership members) {
-        Store winner = storeOf(from);
-        for (int place = 0; stores.get(place) != winner; place++) {
-            if (isVoter(members, stores.get(place).id)) {
-                stores.remove(winner);
-                stores.add(place, winner);
-                return;
-            }
-        }
+        order.promote(from, store -> isVoter(members, store));
     }
 
     /// Sends or holds one of the messages that a replica gives at one time.
     void add(Replica sender, Membership members, Message message, List<Message> all) {
         Store store = storeOf(message.to());
-        if (message instanceof Message.Append append && isSpare(append, store, members, all)) {
-            store.held.computeIfAbsent(sender, _ -> new ArrayList<>()).add(append);
-            for (Entry entry : append.entries()) {
-                store.heldBytes += entry.data().length();
+        if (!sender.isOracle() && sender.bulk().send(message)) {
+            List<Message.Append> earlier = store.held.remove(sender);
+            if (earlier != null) {
+                for (Message.Append append : earlier) {
+                    store.heldBytes -= BulkTraffic.bytesOf(append);
+                    outgoing.add(sender, append, Priority.BULK);
+                }
             }
+            outgoing.add(sender, message, Priority.BULK);
+        } else if (message instanceof Message.Append append
+                && isSpare(append, store, members, all)) {
+            store.held.computeIfAbsent(sender, _ -> new ArrayList<>()).add(append);
+            store.heldBytes += BulkTraffic.bytesOf(append);
         } else {
             release(store);
             outgoing.add(sender, message);
@@ -115,7 +118,7 @@ final class AppendPacer {
                     && lastIndex(rival) == lastIndex(append)
                     && !rival.entries().isEmpty()
                     && isVoter(members, rival.to())
-                    && (!toVoter || stores.indexOf(storeOf(rival.to())) < stores.indexOf(store))) {
+                    && (!toVoter || order.prefers(rival.to(), store.id))) {
                 others++;
             }
         }

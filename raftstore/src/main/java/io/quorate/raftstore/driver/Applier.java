@@ -18,10 +18,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/// A thread that calls the state machines of its groups, in the order in which it was told to.
+/// A thread that calls the state machines of its groups, in the order given for each group. Slow work goes to
+/// [Workers], and only the later work of the same group waits for it.
 public final class Applier {
     private static final int TASKS_MAX = 1024;
     private static final long IDLE_NANOS = 3_600_000_000_000L;
@@ -29,21 +32,24 @@ public final class Applier {
     /// How long entries may lie that nobody waits for.
     private static final long UNHURRIED_NANOS = 20_000_000;
 
+    /// So many bytes of one group's entries are slow work.
+    private static final long SLOW_BYTES = 128 << 10;
+
+    private static final String FAILURE =
+            "a state machine failed: its state is not known to be right any more";
+
     private final Env env;
     private final SnapshotFiles files;
-    private final int number;
-    private final Mailbox<Work> mailbox = new Mailbox<>();
-    private final List<Promise<Boolean>> aside = new ArrayList<>();
+    private final String name;
+    private final Workers slowAppliers;
+    private final Workers installers;
+    private final Mailbox<Event> mailbox = new Mailbox<>();
+    private final BusyTime busy = new BusyTime();
+    private final Queue<Probe> probes = new ConcurrentLinkedQueue<>();
     private boolean stopping;
 
-    private volatile Busy busy = new Busy(0, false, 0);
-
-    /// @param nanos for how long the thread has worked, without what it began at `sinceNanos` if it is working
-    private record Busy(long nanos, boolean isWorking, long sinceNanos) {
-        long nanosAt(long nowNanos) {
-            return nanos + (isWorking ? nowNanos - sinceNanos : 0);
-        }
-    }
+    /// The groups whose entries a worker is applying, with the work that has arrived since.
+    private final Map<Replica, List<Work>> suspended = new LinkedHashMap<>();
 
     /// Entries that have arrived and are not applied yet. Groups are independent, so each gets one call however their
     /// entries alternate.
@@ -52,7 +58,21 @@ public final class Applier {
     /// The groups in `pending` for whose entries somebody waits.
     private final Set<Replica> urgent = new LinkedHashSet<>();
 
-    public sealed interface Work {
+    sealed interface Event {
+        /// A worker is done with the group's entries.
+        record Resume(Replica replica) implements Event {}
+
+        /// A worker has failed, and halts the node.
+        record Abort() implements Event {}
+
+        record Probed() implements Event {}
+
+        record Stop() implements Event {}
+    }
+
+    sealed interface Work extends Event {
+        Replica replica();
+
         /// Committed entries.
         ///
         /// @param promises place by place, who on this node waits for them
@@ -64,7 +84,14 @@ public final class Applier {
                 boolean awaited)
                 implements Work {}
 
-        record Unhurried(Apply apply) implements Work {}
+        /// Entries that nobody waits for, as on a follower: while they keep coming, those of some milliseconds are applied
+        /// together. Any other work of their group takes them along at once.
+        record Unhurried(Apply apply) implements Work {
+            @Override
+            public Replica replica() {
+                return apply.replica();
+            }
+        }
 
         record ChangeRole(Replica replica, Role role) implements Work {}
 
@@ -84,73 +111,106 @@ public final class Applier {
 
         /// Destroys the state of a replica that left its group, on a thread of its own. It is the replica's last work.
         record Destroy(Replica replica) implements Work {}
-
-        record Probed(Probe probe) implements Work {}
-
-        record Stop() implements Work {}
     }
 
-    public Applier(Env env, int number, SnapshotFiles files) {
+    Applier(Env env, String name, SnapshotFiles files, Workers slowAppliers, Workers installers) {
         this.env = env;
+        this.name = name;
         this.files = files;
-        this.number = number;
+        this.slowAppliers = slowAppliers;
+        this.installers = installers;
     }
 
-    public Tasks.Task start() {
-        return env.tasks().startUrgentLoop("raft-apply-" + number, this::run);
+    Tasks.Task start() {
+        return env.tasks().startUrgentLoop(name, this::run);
     }
 
-    public void post(Work work) {
-        mailbox.post(work);
+    void post(Work work) {
+        if (work instanceof Work.Unhurried) {
+            mailbox.postWithin(UNHURRIED_NANOS, work);
+        } else {
+            mailbox.post(work);
+        }
     }
 
-    /// For entries that nobody waits for, as on a follower: while they keep coming, those of some milliseconds are applied
-    /// together. Awaited entries of their group, and work of any other kind, take them along at once.
-    void postUnhurried(Work.Apply work) {
-        mailbox.postWithin(UNHURRIED_NANOS, new Work.Unhurried(work));
+    BusyTime busy() {
+        return busy;
     }
 
-    /// For how long the thread has not waited for work so far.
-    public long busyNanos() {
-        return busy.nanosAt(env.clock().nanos());
+    /// Passes the probe at once, or after the current step if that is older than the limit.
+    void probe(Probe probe, long limitNanos) {
+        if (busy.stepNanos(env.clock().nanos()) < limitNanos) {
+            probe.pass();
+        } else {
+            probes.add(probe);
+            mailbox.post(new Event.Probed());
+        }
     }
 
     /// Ends the thread after everything posted before is done.
-    public void stop() {
-        post(new Work.Stop());
+    void stop() {
+        mailbox.post(new Event.Stop());
     }
 
     private void run() {
-        List<Work> arrived = new ArrayList<>();
+        List<Event> arrived = new ArrayList<>();
         long dueNanos = env.clock().nanos();
         boolean isBusy = false;
         try {
-            while (!stopping) {
+            while (!stopping || !suspended.isEmpty()) {
                 long waitNanos = isBusy ? Math.max(0, dueNanos - env.clock().nanos()) : IDLE_NANOS;
                 arrived.clear();
                 mailbox.drain(env, arrived, TASKS_MAX, waitNanos);
-                Busy working = new Busy(busy.nanos(), true, env.clock().nanos());
-                busy = working;
-                arrived.forEach(this::handle);
+                beginStep();
+                for (Event event : arrived) {
+                    switch (event) {
+                        case Work work -> handle(work);
+                        case Event.Resume(Replica replica) ->
+                                Check.present(
+                                                suspended.remove(replica),
+                                                "a resumed group was suspended")
+                                        .forEach(this::handle);
+                        case Event.Abort _ -> {
+                            return;
+                        }
+                        case Event.Probed _ -> beginStep();
+                        case Event.Stop _ -> stopping = true;
+                    }
+                }
                 applyUrgent();
                 long now = env.clock().nanos();
-                if (now - dueNanos >= 0) {
+                if (now - dueNanos >= 0 || stopping) {
                     isBusy = !pending.isEmpty();
                     dueNanos = isBusy ? now + UNHURRIED_NANOS : now;
                     applyPending();
                     now = env.clock().nanos();
                 }
-                busy = new Busy(working.nanosAt(now), false, now);
+                busy.rest(now);
             }
         } catch (RuntimeException | Error e) {
-            env.halt("a state machine failed: its state is not known to be right any more", e);
+            env.halt(FAILURE, e);
         }
-        aside.forEach(Promise::await);
+    }
+
+    private void beginStep() {
+        busy.beginStep(env.clock().nanos());
+        for (Probe probe = probes.poll(); probe != null; probe = probes.poll()) {
+            probe.pass();
+        }
     }
 
     private void handle(Work work) {
         if (!(work instanceof Work.Apply || work instanceof Work.Unhurried)) {
-            applyPending();
+            List<Work.Apply> earlier = pending.remove(work.replica());
+            if (earlier != null) {
+                urgent.remove(work.replica());
+                dispatch(work.replica(), earlier);
+            }
+        }
+        List<Work> waiting = suspended.get(work.replica());
+        if (waiting != null) {
+            waiting.add(work);
+            return;
         }
         switch (work) {
             case Work.Apply apply -> {
@@ -173,11 +233,8 @@ public final class Applier {
                 }
             }
             case Work.Install(Replica replica, Key key) ->
-                    startAside("install-" + replica.id(), () -> install(replica, key));
-            case Work.Destroy(Replica replica) ->
-                    startAside("destroy-" + replica.id(), () -> destroy(replica));
-            case Work.Probed(Probe probe) -> probe.pass();
-            case Work.Stop _ -> stopping = true;
+                    installers.submit(() -> install(replica, key));
+            case Work.Destroy(Replica replica) -> installers.submit(() -> destroy(replica));
         }
     }
 
@@ -187,18 +244,52 @@ public final class Applier {
 
     private void applyUrgent() {
         for (Replica replica : urgent) {
-            apply(replica, Check.present(pending.remove(replica), "an urgent group has entries"));
+            dispatch(
+                    replica, Check.present(pending.remove(replica), "an urgent group has entries"));
         }
         urgent.clear();
     }
 
     private void applyPending() {
-        applyUrgent();
-        pending.forEach(this::apply);
+        pending.forEach(this::dispatch);
         pending.clear();
     }
 
-    private void apply(Replica replica, List<Work.Apply> tasks) {
+    private void dispatch(Replica replica, List<Work.Apply> tasks) {
+        beginStep();
+        if (isSlow(replica, tasks)) {
+            suspended.put(replica, new ArrayList<>());
+            slowAppliers.submit(() -> applyAside(replica, tasks));
+        } else {
+            apply(replica, tasks);
+        }
+    }
+
+    private static boolean isSlow(Replica replica, List<Work.Apply> tasks) {
+        long bytes = 0;
+        for (Work.Apply task : tasks) {
+            for (CommittedEntry entry : task.entries()) {
+                if (replica.stateMachine().isSlow(entry.data())) {
+                    return true;
+                }
+                bytes += entry.data().length();
+            }
+        }
+        return bytes >= SLOW_BYTES && !replica.isOracle();
+    }
+
+    private void applyAside(Replica replica, List<Work.Apply> tasks) {
+        try {
+            apply(replica, tasks);
+        } catch (RuntimeException | Error e) {
+            mailbox.post(new Event.Abort());
+            env.halt(FAILURE, e);
+            return;
+        }
+        mailbox.post(new Event.Resume(replica));
+    }
+
+    private static void apply(Replica replica, List<Work.Apply> tasks) {
         List<CommittedEntry> entries = tasks.getFirst().entries();
         if (tasks.size() > 1) {
             entries = new ArrayList<>();
@@ -230,23 +321,6 @@ public final class Applier {
         } else {
             replica.loop().leave(progressOf(replica));
         }
-    }
-
-    /// For work that flushes storage, which would hold up all other groups and the liveness probe.
-    private void startAside(String name, Runnable work) {
-        Promise<Boolean> done = new Promise<>();
-        aside.removeIf(Promise::isDone);
-        aside.add(done);
-        env.tasks()
-                .start(
-                        name,
-                        () -> {
-                            try {
-                                work.run();
-                            } finally {
-                                done.complete(true);
-                            }
-                        });
     }
 
     private void destroy(Replica replica) {

@@ -7,5 +7,7 @@ public record DriverConfig(
         int tickMillis,
         int electionTicks,
         int heartbeatTicks,
+        int loops,
+        int appliers,
         long entryCacheBytesMax,
         long uncommittedBytesMax) {}

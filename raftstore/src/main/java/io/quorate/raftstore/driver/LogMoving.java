@@ -47,9 +47,14 @@ final class LogMoving {
         if (!wanted || writesUnderWay > 0) {
             return;
         }
-        wanted = false;
-        if (isSmall() && log.lastIndex() >= log.firstIndex()) {
-            List<Entry> all = log.entries(log.firstIndex(), log.lastIndex() + 1, Long.MAX_VALUE);
+        wanted = isSmall() && log.lastIndex() >= log.firstIndex();
+        if (!wanted || !log.prefetch(log.firstIndex())) {
+            return;
+        }
+        List<Entry> all = log.entries(log.firstIndex(), log.lastIndex() + 1, Long.MAX_VALUE);
+        // The cache may have lost further entries during the fetch.
+        if (all.getLast().index() == log.lastIndex()) {
+            wanted = false;
             EntriesItem moved = task.batch().move(replica.id(), all);
             writes();
             task.releases().add(WriteTask.Release.ofMove(replica, moved));

@@ -46,7 +46,7 @@ public final class LogWriter {
     /// Loops that may have a task soon.
     private final AtomicInteger rounds = new AtomicInteger();
 
-    /// Whether the end of a round is news although it brought no task.
+    /// Whether the writer is to be woken by the end of the last round, and not by each task.
     private volatile boolean awaitsRounds;
 
     private long lastSyncNanos;
@@ -59,7 +59,7 @@ public final class LogWriter {
     private sealed interface Request {
         record Write(WriteTask task) implements Request {}
 
-        /// A round ended that had nothing to write.
+        /// The last of the awaited rounds ended.
         record RoundEnded() implements Request {}
 
         record Probed(Probe probe) implements Request {}
@@ -91,10 +91,16 @@ public final class LogWriter {
 
     /// The loop's round is over.
     void endRound(WriteTask task) {
-        rounds.decrementAndGet();
-        if (!task.isEmpty()) {
-            post(task);
-        } else if (awaitsRounds) {
+        boolean hasTask = !task.isEmpty();
+        if (hasTask) {
+            mailbox.leave(new Request.Write(task));
+        }
+        boolean isLast = rounds.decrementAndGet() == 0;
+        if (!awaitsRounds) {
+            if (hasTask) {
+                mailbox.wake();
+            }
+        } else if (isLast) {
             mailbox.post(new Request.RoundEnded());
         }
     }
@@ -188,13 +194,9 @@ public final class LogWriter {
     /// Writes the oldest tasks, about as many as fit in one write, then tells the other stores what
     /// waited for that, and the loops. What the disk has no room for waits, and all that comes after it.
     private void writeSome() {
-        List<WriteTask> tasks = new ArrayList<>();
+        List<WriteTask> tasks = takeTasks();
         LogBatch batch = new LogBatch();
-        while (!waiting.isEmpty() && batch.entryBytes() < writeBytesMax) {
-            WriteTask task = waiting.remove();
-            tasks.add(task);
-            batch.addAll(task.batch());
-        }
+        tasks.forEach(task -> batch.addAll(task.batch()));
         stalled = !batch.isEmpty() && !log.write(batch);
         if (stalled) {
             tasks.reversed().forEach(waiting::addFirst);
@@ -212,6 +214,40 @@ public final class LogWriter {
         }
         tidyUp();
         log.holdingUp().forEach(heldUpBy);
+    }
+
+    /// The tasks of the next write. Small and bulk tasks each have a budget, so small ones overtake the bulk tasks of other
+    /// groups, and neither kind starves.
+    private List<WriteTask> takeTasks() {
+        List<WriteTask> taken = new ArrayList<>();
+        List<WriteTask> skipped = new ArrayList<>();
+        long smallBytes = 0;
+        long bulkBytes = 0;
+        while (!waiting.isEmpty() && smallBytes < writeBytesMax) {
+            WriteTask task = waiting.remove();
+            long bytes = task.batch().entryBytes();
+            boolean isBulk = task.owner() != null && bytes >= BulkTraffic.BULK_BYTES;
+            if ((isBulk && bulkBytes >= writeBytesMax) || mustFollow(task, skipped)) {
+                skipped.add(task);
+                if (task.isBarrier()) {
+                    break;
+                }
+            } else {
+                taken.add(task);
+                bulkBytes += isBulk ? bytes : 0;
+                smallBytes += isBulk ? 0 : bytes;
+            }
+        }
+        skipped.reversed().forEach(waiting::addFirst);
+        return taken;
+    }
+
+    private static boolean mustFollow(WriteTask task, List<WriteTask> skipped) {
+        Replica owner = task.owner();
+        return !skipped.isEmpty()
+                && (!task.waiters().isEmpty()
+                        || (owner != null
+                                && skipped.stream().anyMatch(each -> owner.equals(each.owner()))));
     }
 
     private void passProbes() {

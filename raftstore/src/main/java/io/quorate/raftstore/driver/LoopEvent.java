@@ -9,9 +9,10 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.liveness.Probe;
+import io.quorate.raftstore.log.LogRead;
 import io.quorate.raftstore.placement.ReplicaProgress;
 import io.quorate.raftstore.raft.message.Message;
-import io.quorate.raftstore.wire.RaftBatch;
+import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,11 @@ public sealed interface LoopEvent {
     /// The node holds a replica, but is said to be no member.
     record EvictionAsked(Replica replica, NodeId node) implements LoopEvent {}
 
-    /// Another store's messages; those for groups of other shards are passed over.
-    record Received(RaftBatch batch) implements LoopEvent {}
+    /// Another store's messages for groups of this loop.
+    record Received(List<GroupMessages> groups) implements LoopEvent {}
+
+    /// Old entries have been read from the disk.
+    record Fetched(Replica replica, LogRead read) implements LoopEvent {}
 
     /// What the task holds is durable.
     record Written(WriteTask task) implements LoopEvent {}

@@ -2,29 +2,34 @@ package io.quorate.raftstore.driver;
 
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.RaftBatch;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
-/// Messages for other stores, each store's to be sent in few batches, in the order in which they were
+/// Messages for other stores, each store's to be sent in few batches, those of one [Priority] in the order in which they were
 /// added. Filled by a loop; sent by it, or by whoever it is handed to.
 final class Mail {
     private static final long BATCH_BYTES_MAX = 8 << 20;
+    private static final Comparator<Bag> URGENT_FIRST = Comparator.comparing(bag -> bag.priority);
 
     private final List<Bag> bags = new ArrayList<>(2);
 
     /// What one store will get. A group's messages that come one after the other stay together.
     private static final class Bag {
         private final long receiver;
+        private final Priority priority;
         private final List<GroupMessages> groups = new ArrayList<>();
         private final List<Message> messages = new ArrayList<>();
         private GroupId group = new GroupId(0);
         private long unneededIndex;
 
-        private Bag(long receiver) {
+        private Bag(long receiver, Priority priority) {
+            this.priority = priority;
             this.receiver = receiver;
         }
 
@@ -59,38 +64,46 @@ final class Mail {
     }
 
     void add(Replica sender, Message message) {
-        bagFor(message.to()).add(sender, message);
+        boolean isSystem =
+                sender.isOracle()
+                        || message instanceof Message.VoteRequest
+                        || message instanceof Message.VoteReply;
+        add(sender, message, isSystem ? Priority.SYSTEM : Priority.FOREGROUND);
+    }
+
+    void add(Replica sender, Message message, Priority priority) {
+        bagFor(message.to(), priority).add(sender, message);
     }
 
     /// Adds what another one holds, which is of no use afterwards.
     void addAll(Mail other) {
         for (Bag theirs : other.bags) {
             theirs.close();
-            Bag ours = bagFor(theirs.receiver);
+            Bag ours = bagFor(theirs.receiver, theirs.priority);
             ours.close();
             ours.groups.addAll(theirs.groups);
         }
     }
 
     void send(Network network) {
+        bags.sort(URGENT_FIRST);
         for (Bag bag : bags) {
             bag.close();
             NodeId node = new NodeId(Math.toIntExact(bag.receiver));
             for (RaftBatch batch : new RaftBatch(bag.groups).split(BATCH_BYTES_MAX)) {
-                network.send(node, RaftBatch.TOPIC, batch);
+                bag.priority.run(() -> network.send(node, RaftBatch.TOPIC, batch));
             }
         }
         bags.clear();
     }
 
-    /// There are as many as other stores.
-    private Bag bagFor(long receiver) {
+    private Bag bagFor(long receiver, Priority priority) {
         for (Bag bag : bags) {
-            if (bag.receiver == receiver) {
+            if (bag.receiver == receiver && bag.priority == priority) {
                 return bag;
             }
         }
-        Bag added = new Bag(receiver);
+        Bag added = new Bag(receiver, priority);
         bags.add(added);
         return added;
     }

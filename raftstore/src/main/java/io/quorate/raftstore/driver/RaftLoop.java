@@ -8,6 +8,7 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.log.EntryCache;
+import io.quorate.raftstore.log.LogRead;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
@@ -59,24 +60,38 @@ public final class RaftLoop {
     private long commitsDueTick;
 
     private final Mail outgoing = new Mail();
-    private final AppendPacer pacer = new AppendPacer(outgoing);
+    private final AppendPacer pacer;
+    private final Workers readers;
+    private final BusyTime busy = new BusyTime();
+
+    /// The round's tasks besides the shared one, which they follow.
+    private final List<WriteTask> ownTasks = new ArrayList<>();
+
+    /// Posted after the round's writes. A group that an entry makes may get another loop, and must not write before the
+    /// commit of that entry is written.
+    private final List<Applier.Work> forAppliers = new ArrayList<>();
+
     private long ticks;
     private boolean stopping;
     private volatile boolean stopped;
 
-    public RaftLoop(
-            Env env,
-            DriverConfig config,
-            int number,
+    /// What the loops of a store share.
+    record Shared(
             LogWriter writer,
             SnapshotFiles files,
-            Consumer<Replica> forgotten) {
+            Workers readers,
+            FollowerOrder followers,
+            Consumer<Replica> forgotten) {}
+
+    RaftLoop(Env env, DriverConfig config, int number, Shared shared) {
         this.env = env;
         this.config = config;
         this.number = number;
-        this.writer = writer;
-        this.files = files;
-        this.forgotten = forgotten;
+        this.writer = shared.writer();
+        this.files = shared.files();
+        this.readers = shared.readers();
+        this.forgotten = shared.forgotten();
+        this.pacer = new AppendPacer(outgoing, shared.followers());
         this.cache = new EntryCache(config.entryCacheBytesMax());
         this.tickNanos = config.tickMillis() * 1_000_000L;
     }
@@ -101,6 +116,14 @@ public final class RaftLoop {
         if (task.isAwaited()) {
             mailbox.wake();
         }
+    }
+
+    void apply(Applier.Work work) {
+        forAppliers.add(work);
+    }
+
+    BusyTime busy() {
+        return busy;
     }
 
     AppendPacer pacer() {
@@ -138,7 +161,9 @@ public final class RaftLoop {
             events.clear();
             long before = env.clock().nanos();
             long waitNanos = Math.clamp(nextTick - before, 0, pacer.waitNanos(before));
+            busy.rest(before);
             mailbox.drain(env, events, EVENTS_MAX, waitNanos);
+            busy.beginStep(env.clock().nanos());
             writer.beginRound();
             for (LoopEvent event : events) {
                 handle(event);
@@ -182,20 +207,15 @@ public final class RaftLoop {
                 touched(asked.replica());
             }
             case LoopEvent.Received received -> {
-                for (GroupMessages group : received.batch().groups()) {
+                for (GroupMessages group : received.groups()) {
                     receive(group);
                 }
             }
-            case LoopEvent.Written written -> {
-                for (WriteTask.Release release : written.task().releases()) {
-                    if (release.destroyed()) {
-                        gone(release.replica());
-                    } else {
-                        release.replica().written(release, outgoing);
-                        touched(release.replica());
-                    }
-                }
+            case LoopEvent.Fetched(Replica replica, LogRead read) -> {
+                replica.fetched(read);
+                touched(replica);
             }
+            case LoopEvent.Written(WriteTask task) -> release(task);
             case LoopEvent.Applied applied -> {
                 applied.replica().applied(applied.appliedIndex(), applied.durableIndex());
                 touched(applied.replica());
@@ -259,6 +279,29 @@ public final class RaftLoop {
             }
             case LoopEvent.Stop _ -> stopping = true;
         }
+    }
+
+    private void release(WriteTask task) {
+        Replica owner = task.owner();
+        if (owner != null) {
+            owner.bulk().ownTaskEnded();
+        }
+        for (WriteTask.Release release : task.releases()) {
+            if (release.destroyed()) {
+                gone(release.replica());
+            } else {
+                release.replica().written(release, outgoing);
+                touched(release.replica());
+            }
+        }
+    }
+
+    /// Reads old entries elsewhere: this thread does not wait for disks.
+    void fetch(Replica replica, LogRead read) {
+        readers.submit(() -> {
+            read.run();
+            post(new LoopEvent.Fetched(replica, read));
+        });
     }
 
     private void gone(Replica replica) {
@@ -328,7 +371,7 @@ public final class RaftLoop {
     private void finishRound(long nowNanos) {
         WriteTask task = new WriteTask(this);
         for (Replica replica : dirty) {
-            replica.work(task);
+            replica.work(taskFor(replica, task));
             if (replica.hasUnrecordedCommit()) {
                 unrecorded.add(replica);
             }
@@ -341,13 +384,34 @@ public final class RaftLoop {
         pacer.endRound(nowNanos);
         outgoing.send(env.network());
         writer.endRound(task);
+        for (WriteTask own : ownTasks) {
+            if (own.isEmpty()) {
+                release(own);
+            } else {
+                writer.post(own);
+            }
+        }
+        ownTasks.clear();
+        forAppliers.forEach(work -> work.replica().applier().post(work));
+        forAppliers.clear();
+    }
+
+    private WriteTask taskFor(Replica replica, WriteTask shared) {
+        if (replica.isOracle() || !replica.bulk().beginsOwnTask()) {
+            return shared;
+        }
+        ownTasks.add(new WriteTask(this, replica));
+        return ownTasks.getLast();
     }
 
     private void recordCommits(WriteTask task) {
         unrecorded.removeIf(replica ->
-                !replica.equals(replicas.get(replica.id())) || replica.recordCommit(task));
+                !replica.equals(replicas.get(replica.id()))
+                        || replica.recordCommit(taskFor(replica, task)));
         if (unrecorded.isEmpty()) {
-            task.waiters().addAll(commitsAsked);
+            WriteTask last = new WriteTask(this);
+            last.waiters().addAll(commitsAsked);
+            ownTasks.add(last);
         } else {
             commitsAsked.forEach(durable -> durable.complete(false));
         }
@@ -377,6 +441,7 @@ public final class RaftLoop {
                             LoopEvent.TransferOffered _,
                             LoopEvent.EvictionAsked _,
                             LoopEvent.Received _,
+                            LoopEvent.Fetched _,
                             LoopEvent.Written _,
                             LoopEvent.Applied _,
                             LoopEvent.SnapshotSent _,

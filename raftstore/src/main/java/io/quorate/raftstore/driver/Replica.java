@@ -20,6 +20,7 @@ import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.raftstore.liveness.StoreLiveness;
 import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.GroupLog;
+import io.quorate.raftstore.log.LogRead;
 import io.quorate.raftstore.member.MemberChanges;
 import io.quorate.raftstore.member.ReplicaMembers;
 import io.quorate.raftstore.placement.ReplicaProgress;
@@ -80,6 +81,7 @@ public final class Replica implements Comparable<Replica> {
     private final ReplicaMembers membership;
     private final LogCompaction compaction;
     private final LogMoving moving;
+    private final BulkTraffic bulk = new BulkTraffic();
     private final ReplicaSnapshots snapshots;
 
     /// The newest hard state that is not with the log writer. One that only tells of a higher commit
@@ -192,6 +194,7 @@ public final class Replica implements Comparable<Replica> {
             this.mustWriteHardState = true;
         }
         this.handle = new GroupHandle(this, loop, around, currentStatus());
+        log.fetchWith(read -> loop.fetch(this, read));
     }
 
     /// For any thread.
@@ -210,8 +213,16 @@ public final class Replica implements Comparable<Replica> {
     }
 
     /// For any thread.
-    RaftLoop loop() {
+    public RaftLoop loop() {
         return loop;
+    }
+
+    Applier applier() {
+        return applier;
+    }
+
+    BulkTraffic bulk() {
+        return bulk;
     }
 
     /// For any thread.
@@ -343,16 +354,13 @@ public final class Replica implements Comparable<Replica> {
     }
 
     /// No read runs without timestamps and leases, so the oracle's few entries may use the log's spare files.
-    private boolean isOracle() {
+    boolean isOracle() {
         return id.equals(GroupId.ORACLE);
     }
 
     /// A new leader's empty entry always passes: the leader serves no read before that is committed.
     private boolean hasRoomFor(Message.Append append) {
-        long bytes = 0;
-        for (Entry entry : append.entries()) {
-            bytes += entry.data().length();
-        }
+        long bytes = BulkTraffic.bytesOf(append);
         return bytes == 0 || isOracle() || around.reserve().admit(bytes);
     }
 
@@ -361,6 +369,7 @@ public final class Replica implements Comparable<Replica> {
             // As if it had been lost: the leader sends it again.
             return;
         }
+        bulk.received(message);
         if (membership.isNewcomer()) {
             receiveAsNewcomer(message);
             return;
@@ -427,6 +436,13 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
+    void fetched(LogRead read) {
+        if (leftIndex == 0) {
+            log.fetched(read);
+            raft.entriesFetched();
+        }
+    }
+
     /// A member says that it knows nothing of the group.
     void heardNewcomer(NodeId node) {
         if (leadingTerm != 0) {
@@ -481,7 +497,7 @@ public final class Replica implements Comparable<Replica> {
         follow();
         handle.lease(null);
         handle.show(currentStatus());
-        applier.post(new Applier.Work.Destroy(this));
+        loop.apply(new Applier.Work.Destroy(this));
     }
 
     /// The state machine's data is gone, durably.
@@ -490,6 +506,7 @@ public final class Replica implements Comparable<Replica> {
     }
 
     void propose(LoopEvent.Proposed proposal) {
+        bulk.proposed(proposal.data().length());
         proposer.add(proposal);
     }
 
@@ -535,7 +552,7 @@ public final class Replica implements Comparable<Replica> {
             // Who is new must not be filled from the log alone: it does not say who was there
             // first. The entry goes even if a member that is down may still need it.
             compaction.heard(1);
-            applier.post(new Applier.Work.MakeDurable(this));
+            loop.apply(new Applier.Work.MakeDurable(this));
             asked.promise().complete(new ProposeResult.Busy());
             return;
         }
@@ -560,7 +577,7 @@ public final class Replica implements Comparable<Replica> {
         }
         if (release.begun() != null) {
             log.beganSnapshot(release.begun().index(), release.begun().term());
-            applier.post(new Applier.Work.Install(this, release.begun()));
+            loop.apply(new Applier.Work.Install(this, release.begun()));
         }
         if (release.ended() != null) {
             log.endedSnapshot(release.ended().index());
@@ -617,8 +634,8 @@ public final class Replica implements Comparable<Replica> {
         long unneededBefore = compaction.unneededIndex();
         switch (compaction.look(raft.peers(), snapshots.isInstalling(), appliedIndex)) {
             case NOTHING -> {}
-            case NEWS -> applier.post(new Applier.Work.AskDurable(this));
-            case FLUSH -> applier.post(new Applier.Work.MakeDurable(this));
+            case NEWS -> loop.apply(new Applier.Work.AskDurable(this));
+            case FLUSH -> loop.apply(new Applier.Work.MakeDurable(this));
         }
         if (compaction.unneededIndex() > unneededBefore && raft.isQuiet()) {
             // The others hear of it with a message, and there would be none.
@@ -629,7 +646,7 @@ public final class Replica implements Comparable<Replica> {
     /// Old segments are there for few others than this group.
     void holdsUpLog() {
         if (leftIndex == 0 && !moving.want()) {
-            applier.post(new Applier.Work.MakeDurable(this));
+            loop.apply(new Applier.Work.MakeDurable(this));
         }
     }
 
@@ -710,13 +727,14 @@ public final class Replica implements Comparable<Replica> {
         while (raft.hasReady()) {
             handOn(raft.ready(), task);
         }
+        log.dropFetched();
         awaitsWrites = !hasHandedOnCommitted();
         Key unwanted = snapshots.takeUnwanted();
         if (unwanted != null) {
             loop.drop(unwanted);
         }
         if (snapshots.mustAsk()) {
-            applier.post(new Applier.Work.TakeSnapshot(this, membership.members()));
+            loop.apply(new Applier.Work.TakeSnapshot(this, membership.members()));
         }
         if (endedToWrite != null) {
             task.batch().endSnapshot(id, endedToWrite.index());
@@ -727,7 +745,7 @@ public final class Replica implements Comparable<Replica> {
         compaction.write(task.batch());
         showLease();
         if (reads.mustAsk(givenIndex)) {
-            applier.post(new Applier.Work.AskDurable(this));
+            loop.apply(new Applier.Work.AskDurable(this));
         }
         handle.show(currentStatus());
     }
@@ -810,7 +828,10 @@ public final class Replica implements Comparable<Replica> {
         if (ready.hardState() != null) {
             hardStateToWrite = ready.hardState();
         }
-        mustWriteHardState |= mustRecordCommit(ready.committed());
+        if (mustRecordCommit(ready.committed())) {
+            mustWriteHardState = true;
+            task.makeBarrier();
+        }
         compaction.write(task.batch());
         Key begun = null;
         if (ready.snapshot() != null) {
@@ -875,11 +896,7 @@ public final class Replica implements Comparable<Replica> {
         boolean more = committed.getLast().index() < raft.commitIndex() && raft.isApplyPaused();
         Applier.Work.Apply work = new Applier.Work.Apply(this, entries, promises, more || changed);
         handle.applying(committed.getLast().index());
-        if (ownTerm || work.awaited()) {
-            applier.post(work);
-        } else {
-            applier.postUnhurried(work);
-        }
+        loop.apply(ownTerm || work.awaited() ? work : new Applier.Work.Unhurried(work));
         givenIndex = committed.getLast().index();
         if (leadershipUntold && ownTerm) {
             leadershipUntold = false;
@@ -934,7 +951,7 @@ public final class Replica implements Comparable<Replica> {
 
     private void tell(Role role) {
         roleTold = role;
-        applier.post(new Applier.Work.ChangeRole(this, role));
+        loop.apply(new Applier.Work.ChangeRole(this, role));
     }
 
     private @Nullable NodeId leader() {

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// and back.
 public final class WriteTask {
     private final RaftLoop loop;
+    private final @Nullable Replica owner;
+    private boolean isBarrier;
     private final LogBatch batch = new LogBatch();
     private final Mail promises = new Mail();
     private final List<Release> releases = new ArrayList<>();
@@ -49,7 +51,26 @@ public final class WriteTask {
     }
 
     public WriteTask(RaftLoop loop) {
+        this(loop, null);
+    }
+
+    WriteTask(RaftLoop loop, @Nullable Replica owner) {
         this.loop = loop;
+        this.owner = owner;
+    }
+
+    /// The only replica that writes here, because it has [BulkTraffic]; null for the task that the others share.
+    @Nullable Replica owner() {
+        return owner;
+    }
+
+    /// No later task may become durable before this one.
+    void makeBarrier() {
+        isBarrier = true;
+    }
+
+    boolean isBarrier() {
+        return isBarrier;
     }
 
     RaftLoop loop() {

@@ -9,8 +9,10 @@ import io.quorate.raftstore.raft.message.Entry;
 import io.quorate.raftstore.raft.message.EntryKind;
 import io.quorate.raftstore.raft.message.Snapshot;
 import io.quorate.raftstore.raft.ready.HardState;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The durable log of one group, as its core reads it: an index of where the entries lie, and the
@@ -19,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: entries lie without a gap from `firstIndex()` to `lastIndex()`, terms never fall, and
 /// the entry at `firstIndex() - 1` was compacted (or is the beginning of time).
 public final class GroupLog implements RaftStorage {
-    /// Entries that lie close to each other are read back together, up to this many bytes.
-    private static final int READ_BYTES_MAX = 256 << 10;
+    /// As much as one append holds.
+    private static final long FETCH_BYTES_MAX = 1 << 20;
+
+    /// An upper estimate of what [Entry#sizeBytes] adds to the data.
+    private static final int HEADER_BYTES = 32;
 
     private static final EntryKind[] KINDS = EntryKind.values();
 
@@ -36,6 +41,13 @@ public final class GroupLog implements RaftStorage {
 
     private SnapshotShelf shelf = () -> null;
 
+    private @Nullable Consumer<LogRead> fetcher;
+
+    /// The first indexes of the reads under way. Each follower, and applying, may wait for its own.
+    private final List<Long> fetching = new ArrayList<>(0);
+
+    private final List<LogRead> fetched = new ArrayList<>(0);
+
     /// Where a snapshot to send is found, if there is one at hand.
     public interface SnapshotShelf {
         @Nullable Snapshot take();
@@ -43,7 +55,10 @@ public final class GroupLog implements RaftStorage {
 
     /// Reads the data of entries back.
     interface Segments {
-        ByteSlice read(long sequence, int offset, int length);
+        ByteSlice read(long sequence, int offset, int length) throws IOException;
+
+        /// As [#rotted], for an error of the disk.
+        QuorateException unreadable(IOException cause);
 
         /// Reports that bytes once synced came back different, and ends the node; the caller throws
         /// what it returns.
@@ -84,15 +99,20 @@ public final class GroupLog implements RaftStorage {
         Check.that(low < high, "asks for at least one entry, not %d to %d", low, high);
         List<Entry> found = new ArrayList<>((int) Math.min(high - low, 64));
         long bytes = 0;
-        List<Entry> read = List.of();
-        int next = 0;
+        List<LogRead> reads = fetched;
         for (long index = low; index < high; index++) {
-            ByteSlice cached = table.cached(index);
-            if (cached == null && next == read.size()) {
-                read = read(index, closeTogether(index, high));
-                next = 0;
+            ByteSlice data = dataOf(index, reads);
+            if (data == null) {
+                if (fetcher != null && !found.isEmpty()) {
+                    break;
+                }
+                LogRead read = planRead(index, high);
+                reads = List.of(read);
+                read.run();
+                read.verify(group, _ -> true);
+                data = Check.present(dataOf(index, reads), "a verified read has its entries");
             }
-            Entry entry = cached == null ? read.get(next++) : entry(index, cached);
+            Entry entry = entry(index, data);
             bytes += entry.sizeBytes();
             if (!found.isEmpty() && bytes > maxBytes) {
                 break;
@@ -100,6 +120,39 @@ public final class GroupLog implements RaftStorage {
             found.add(entry);
         }
         return found;
+    }
+
+    @Override
+    public EntryKind kind(long index) {
+        return KINDS[table.kind(index)];
+    }
+
+    @Override
+    public boolean prefetch(long index) {
+        if (fetcher == null || dataOf(index, fetched) != null) {
+            return true;
+        }
+        if (!fetching.contains(index)) {
+            fetching.add(index);
+            fetcher.accept(planRead(index, lastIndex() + 1));
+        }
+        return false;
+    }
+
+    /// From now on [#prefetch] hands reads to `newFetcher`. Each comes back through [#fetched].
+    public void fetchWith(Consumer<LogRead> newFetcher) {
+        fetcher = newFetcher;
+    }
+
+    /// Keeps the entries of a finished read until [#dropFetched].
+    public void fetched(LogRead read) {
+        read.verify(group, at -> table.contains(at.index()) && at.equals(locationOf(at.index())));
+        fetching.remove(Long.valueOf(read.firstIndex()));
+        fetched.add(read);
+    }
+
+    public void dropFetched() {
+        fetched.clear();
     }
 
     @Override
@@ -250,40 +303,38 @@ public final class GroupLog implements RaftStorage {
                 item.checksum(place));
     }
 
-    /// How far entries from `index` on lie in one stretch worth reading at once.
-    private long closeTogether(long index, long high) {
-        long sequence = table.sequence(index);
-        int start = table.offset(index);
-        long end = index + 1;
-        while (end < high
-                && table.cached(end) == null
-                && table.sequence(end) == sequence
-                && table.offset(end) >= start
-                && table.offset(end) + table.length(end) - start <= READ_BYTES_MAX) {
-            end++;
+    private @Nullable ByteSlice dataOf(long index, List<LogRead> reads) {
+        ByteSlice data = table.cached(index);
+        for (int place = 0; data == null && place < reads.size(); place++) {
+            data = reads.get(place).dataOf(index, table.term(index));
         }
-        return end;
+        return data;
     }
 
-    private List<Entry> read(long low, long high) {
-        long sequence = table.sequence(low);
-        int start = table.offset(low);
-        int length = table.offset(high - 1) + table.length(high - 1) - start;
-        ByteSlice bytes = segments.read(sequence, start, length);
-        List<Entry> entries = new ArrayList<>((int) (high - low));
-        for (long index = low; index < high; index++) {
-            int from = table.offset(index) - start;
-            ByteSlice data = bytes.slice(from, from + table.length(index));
-            if (LogFormat.checksum(data.asByteBuffer(), 0, data.length())
-                    != table.checksum(index)) {
-                throw segments.rotted(group, index, sequence, table.offset(index));
+    private LogRead planRead(long low, long high) {
+        List<LogRead.Location> locations = new ArrayList<>();
+        long bytes = 0;
+        for (long index = low; index < high && table.cached(index) == null; index++) {
+            bytes += (long) HEADER_BYTES + table.length(index);
+            if (index > low && bytes > FETCH_BYTES_MAX) {
+                break;
             }
-            entries.add(entry(index, data));
+            locations.add(locationOf(index));
         }
-        return entries;
+        return new LogRead(segments, locations);
+    }
+
+    private LogRead.Location locationOf(long index) {
+        return new LogRead.Location(
+                index,
+                table.term(index),
+                table.sequence(index),
+                table.offset(index),
+                table.length(index),
+                table.checksum(index));
     }
 
     private Entry entry(long index, ByteSlice data) {
-        return new Entry(table.term(index), index, KINDS[table.kind(index)], data);
+        return new Entry(table.term(index), index, kind(index), data);
     }
 }

@@ -545,14 +545,17 @@ public final class RaftLog implements Closeable {
     /// Reads entries back on behalf of the groups' logs.
     private final class Reader implements GroupLog.Segments {
         @Override
-        public ByteSlice read(long sequence, int offset, int length) {
-            @Nullable Segment segment = segments.get(sequence);
-            try {
-                return Check.present(segment, "an entry's segment is there as long as the entry")
-                        .read(offset, length);
-            } catch (IOException e) {
-                throw failed("read an entry back", e);
+        public ByteSlice read(long sequence, int offset, int length) throws IOException {
+            Segment segment = segments.get(sequence);
+            if (segment == null) {
+                throw new IOException(LogFormat.path(sequence) + " is purged");
             }
+            return segment.read(offset, length);
+        }
+
+        @Override
+        public QuorateException unreadable(IOException cause) {
+            return failed("read an entry back", cause);
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Disk.DiskFile;
 import io.quorate.raftstore.log.LogFormat.SegmentHeader;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.slf4j.Logger;
@@ -103,7 +104,9 @@ final class Segment implements Closeable {
     ByteSlice read(int offset, int length) throws IOException {
         byte[] bytes = new byte[length];
         int count = file.read(ByteBuffer.wrap(bytes), offset);
-        Check.that(count == length, "a located entry lies inside its segment");
+        if (count != length) {
+            throw new EOFException("an entry lies beyond the end of segment " + sequence());
+        }
         return ByteSlice.wrap(bytes);
     }
 

@@ -161,6 +161,14 @@ public final class Raft {
         invariants.check();
     }
 
+    /// The storage has finished a [fetch][RaftStorage#prefetch].
+    public void entriesFetched() {
+        if (replica.isLeader()) {
+            replication.sendBacklogs();
+        }
+        invariants.check();
+    }
+
     /// Whether [#ready()] has anything to hand out.
     public boolean hasReady() {
         ReplicaLog log = replica.log;

@@ -1,6 +1,7 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.raftstore.raft.message.Entry;
+import io.quorate.raftstore.raft.message.EntryKind;
 import io.quorate.raftstore.raft.message.Snapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,16 @@ public interface RaftStorage {
     /// Entries `low` (inclusive) to `high` (exclusive), both within the log: a non-empty prefix of
     /// them whose [Entry#sizeBytes()] add up to at most `maxBytes`; the first one always.
     List<Entry> entries(long low, long high, long maxBytes);
+
+    /// Whether [#entries] can start at an index without waiting for a disk. If not, the storage fetches entries, and the driver
+    /// calls [Raft#entriesFetched] afterwards.
+    default boolean prefetch(long index) {
+        return true;
+    }
+
+    default EntryKind kind(long index) {
+        return entries(index, index + 1, 0).getFirst().kind();
+    }
 
     /// A snapshot to send to a follower that is behind `firstIndex()`; null while none is at hand,
     /// in which case the core asks again later.

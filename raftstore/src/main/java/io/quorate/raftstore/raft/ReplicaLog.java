@@ -133,6 +133,11 @@ final class ReplicaLog {
         return knowsTerm(index) ? term(index) : 0;
     }
 
+    /// See [RaftStorage#prefetch].
+    boolean prefetch(long index) {
+        return index >= tail.first() || storage.prefetch(index);
+    }
+
     /// Entries from `low` to the end of the log, at least one if there is any, up to `maxBytes`.
     List<Entry> entriesFrom(long low, long maxBytes) {
         return low > lastIndex() ? List.of() : slice(low, lastIndex() + 1, maxBytes);
@@ -273,7 +278,7 @@ final class ReplicaLog {
     }
 
     boolean hasCommittedToApply() {
-        return handedOut < appliableIndex() && !applying.isPaused();
+        return handedOut < appliableIndex() && !applying.isPaused() && prefetch(handedOut + 1);
     }
 
     /// The next committed entries to apply, up to the limit of what may be under way.
@@ -311,6 +316,11 @@ final class ReplicaLog {
     /// Whether a membership change is among the committed entries that are not applied.
     boolean hasUnappliedConfChange(long pageBytes) {
         long low = Math.max(applied + 1, firstIndex());
+        for (; low <= commit && low < tail.first(); low++) {
+            if (storage.kind(low) != EntryKind.NORMAL) {
+                return true;
+            }
+        }
         while (low <= commit) {
             List<Entry> page = slice(low, commit + 1, pageBytes);
             for (Entry entry : page) {

@@ -54,6 +54,10 @@ final class Replication {
         return true;
     }
 
+    void sendBacklogs() {
+        forEachFollower(this::sendBacklog);
+    }
+
     void broadcastAppend() {
         forEachFollower(this::send);
     }
@@ -217,7 +221,8 @@ final class Replication {
             return;
         }
         while (progress.allowance() == Allowance.ENTRIES
-                && progress.next() <= replica.log.lastIndex()) {
+                && progress.next() <= replica.log.lastIndex()
+                && replica.log.prefetch(progress.next())) {
             send(peer, progress);
         }
     }
@@ -228,7 +233,7 @@ final class Replication {
         Allowance allowance = progress.allowance();
         if (needsSnapshot(progress) && allowance != Allowance.NOTHING) {
             offerSnapshot(peer, progress);
-        } else if (allowance == Allowance.ENTRIES) {
+        } else if (allowance == Allowance.ENTRIES && replica.log.prefetch(progress.next())) {
             sendAppend(
                     peer,
                     progress,

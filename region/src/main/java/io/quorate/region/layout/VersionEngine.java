@@ -17,9 +17,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /// The engine as regions use it: WRITE is one map by version keys, which this class keeps in two sections of the engine below.
@@ -34,7 +31,7 @@ public final class VersionEngine implements StorageEngine {
 
     /// A write reads the entries that it replaces. Appliers write disjoint keys, and share this lock. Sweeps and the conversion
     /// touch the same keys from other threads, and hold it exclusively.
-    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final TieredLock lock = new TieredLock();
 
     private final AtomicInteger openLoads = new AtomicInteger();
 
@@ -79,7 +76,7 @@ public final class VersionEngine implements StorageEngine {
             try (VersionSnapshot before = snapshot()) {
                 step = new ConversionStep(before, from, recordsMax);
             }
-            lock.writeLock().lock();
+            lock.exclusive().lock();
             try (VersionSnapshot now = snapshot()) {
                 if (openLoads.get() > 0 || epoch.get() != epochBefore) {
                     return -1;
@@ -89,7 +86,7 @@ public final class VersionEngine implements StorageEngine {
                 moveFrontier(step.end(), writer);
                 return bytes;
             } finally {
-                lock.writeLock().unlock();
+                lock.exclusive().unlock();
             }
         } finally {
             written = null;
@@ -200,7 +197,7 @@ public final class VersionEngine implements StorageEngine {
 
     @Override
     public BulkLoad bulkLoad() {
-        lock.readLock().lock();
+        lock.shared().lock();
         try {
             BulkLoad load =
                     new SectionLoad(
@@ -213,7 +210,7 @@ public final class VersionEngine implements StorageEngine {
             openLoads.incrementAndGet();
             return load;
         } finally {
-            lock.readLock().unlock();
+            lock.shared().unlock();
         }
     }
 
@@ -323,14 +320,14 @@ public final class VersionEngine implements StorageEngine {
     }
 
     private void shared(Runnable body) {
-        holding(lock.readLock(), body);
+        holding(lock.shared(), body);
     }
 
     private void exclusively(Runnable body) {
-        holding(lock.writeLock(), body);
+        holding(lock.exclusive(), body);
     }
 
-    private static void holding(Lock held, Runnable body) {
+    private static void holding(TieredLock.Mode held, Runnable body) {
         held.lock();
         try {
             body.run();

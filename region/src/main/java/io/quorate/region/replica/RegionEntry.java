@@ -182,6 +182,15 @@ sealed interface RegionEntry {
         return bytes.length() >= 2 && bytes.get(1) == MERGE;
     }
 
+    /// Whether the entry ingests files, deletes a range, or may wait for entries that do. Without decoding it.
+    static boolean isSlow(ByteSlice bytes) {
+        int type = bytes.length() < 2 ? 0 : bytes.get(1);
+        return switch (type) {
+            case INGEST, INGEST_WITH_LOCKS, INGEST_NEWEST, DESTROY, MERGE -> true;
+            default -> false;
+        };
+    }
+
     static RegionEntry decode(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();

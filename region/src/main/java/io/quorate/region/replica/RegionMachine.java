@@ -20,6 +20,7 @@ import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.cache.RowCache;
 import io.quorate.region.command.VersionFiles;
 import io.quorate.region.format.VersionKey;
+import io.quorate.region.layout.TieredLock;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
@@ -316,6 +317,11 @@ final class RegionMachine implements StateMachine {
     }
 
     @Override
+    public boolean isSlow(ByteSlice data) {
+        return RegionEntry.isSlow(data);
+    }
+
+    @Override
     public @Nullable GroupId mergePartner() {
         RegionId wanted = partner;
         return wanted == null ? null : wanted.group();
@@ -479,7 +485,7 @@ final class RegionMachine implements StateMachine {
             merges |= content instanceof RegionEntry.Merge(_, MergeStep.Commit _);
             decoded.add(content);
         }
-        Lock lock = merges ? merged.exclusive() : merged.shared();
+        TieredLock.Mode lock = merges ? merged.exclusive() : merged.shared();
         lock.lock();
         try {
             if (isStopped) {

@@ -298,7 +298,7 @@ public final class RegionCluster implements AutoCloseable {
         if (storage == null) {
             throw new AssertionError("no storage for " + env.node());
         }
-        RaftStore rafts = new RaftStore(env, raft);
+        RaftStore rafts = new RaftStore(env, raft.withProcessors(1 + env.random().nextInt(16)));
         MemoryEngine unhooked = new MemoryEngine(storage);
         engines.put(env.node(), unhooked);
         StorageEngine engine = unhooked;

@@ -4,10 +4,8 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.region.layout.TieredLock;
 import io.quorate.region.merge.MergeStep;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,7 @@ public final class MergedReplicas {
     private final StorageEngine engine;
     private final StoreRanges ranges;
     private final Consumer<RegionId> stop;
-    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final TieredLock lock = new TieredLock();
 
     /// @param stop makes an open replica serve and write nothing any more; must not block
     public MergedReplicas(StorageEngine engine, StoreRanges ranges, Consumer<RegionId> stop) {
@@ -30,12 +28,12 @@ public final class MergedReplicas {
     }
 
     /// Also held while a replica is opened.
-    public Lock exclusive() {
-        return lock.writeLock();
+    public TieredLock.Mode exclusive() {
+        return lock.exclusive();
     }
 
-    public Lock shared() {
-        return lock.readLock();
+    public TieredLock.Mode shared() {
+        return lock.shared();
     }
 
     /// Removes a replica with its data if `successor` proves that the region is gone, unless its target here may yet

@@ -431,6 +431,7 @@ public final class Cluster {
                         .withTicks(tickMillis, 10, 2)
                         .withSegments(64 << 10, 16 << 10)
                         .withSnapshots(snapshots)
+                        .withProcessors(1 + env.random().nextInt(16))
                         .withFaults(switches.log());
         RaftStore raft = new RaftStore(env, config);
         TsoNode tso = new TsoNode(env, raft, firstVoters, directory);

@@ -37,7 +37,8 @@ final class RegisterNode implements SimNode {
     @Override
     public void start(Env env) {
         try {
-            RaftStore store = new RaftStore(env, config);
+            RaftStore store =
+                    new RaftStore(env, config.withProcessors(1 + env.random().nextInt(16)));
             RegisterMachine machine = new RegisterMachine(env, durable, judge);
             RaftGroup group = store.open(GROUP, voters, machine);
             env.network()
