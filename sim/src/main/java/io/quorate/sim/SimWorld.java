@@ -44,6 +44,8 @@ public final class SimWorld implements AutoCloseable {
     /// The shortcuts that nodes decline every other time.
     private final Set<Shortcut> unreliable = EnumSet.noneOf(Shortcut.class);
 
+    private final Set<Shortcut> declined = EnumSet.noneOf(Shortcut.class);
+
     private final SimRandom shortcutRandom;
 
     public SimWorld(long seed) {
@@ -75,8 +77,14 @@ public final class SimWorld implements AutoCloseable {
         }
     }
 
+    /// Makes the nodes always decline a shortcut.
+    public void decline(Shortcut shortcut) {
+        declined.add(shortcut);
+    }
+
     boolean allows(Shortcut shortcut) {
-        return !unreliable.contains(shortcut) || shortcutRandom.chance(0.5);
+        return !declined.contains(shortcut)
+                && (!unreliable.contains(shortcut) || shortcutRandom.chance(0.5));
     }
 
     /// Nanoseconds since the world began.

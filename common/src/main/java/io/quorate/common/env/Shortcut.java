@@ -21,5 +21,8 @@ public enum Shortcut {
     /// A forwarded statement that is a whole transaction commits there.
     FORWARD_COMMIT,
     /// The statements of a pipeline run before their messages are taken.
-    RUN_AHEAD
+    RUN_AHEAD,
+
+    /// The gateway indexes or rewrites a small table by itself, without tasks.
+    LOCAL_BUILD
 }

@@ -45,6 +45,7 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.RowClosures;
+import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.distributed.ClusterStages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
@@ -283,6 +284,16 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         files,
                         stages,
                         jobs,
+                        new Builds(
+                                env,
+                                jobs,
+                                transactions,
+                                schemas::newTimestamp,
+                                regions,
+                                functions,
+                                memory,
+                                files,
+                                processors),
                         clusterSessions,
                         locks,
                         new NotificationHub(env, transactions, oracle, meta::nodes),
@@ -430,6 +441,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     public void start() {
         files.clear();
         stages.start();
+        services.builds().start();
         services.jobs().start();
         services.locks().start();
         schemas.start();

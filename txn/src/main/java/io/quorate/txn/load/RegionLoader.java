@@ -30,7 +30,12 @@ public record RegionLoader(Env env, RegionClient regions, TimestampOracle oracle
     /// transaction is older, and keeps the safe point below it.
     @Override
     public @Nullable KeyValue load(LoadPage page) {
-        List<KeyValue> refused = send(page, oracle.next(), false);
+        return load(page, oracle.next());
+    }
+
+    @Override
+    public @Nullable KeyValue load(LoadPage page, Timestamp start) {
+        List<KeyValue> refused = send(page, start, false);
         return refused.isEmpty() ? null : refused.getFirst();
     }
 

@@ -241,7 +241,7 @@ public final class DefinitionUpgrade {
                                                     || type.kind() == TypeKind.OID))) {
                 try {
                     IndexDescriptor rebuilt = index.withStorage(manager.newId(), 1);
-                    new Backfill(session).index(bound, rebuilt, session.hiddenColumns(bound));
+                    new Backfill(session).index(bound, rebuilt);
                     kept = rebuilt;
                 } catch (QuorateException error) {
                     skip("index " + session.shown(bound.schema(), index.name()), error);

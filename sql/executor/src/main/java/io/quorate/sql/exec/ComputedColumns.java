@@ -8,6 +8,7 @@ import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.PlanNode;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the hidden columns of rows that are read outside of a plan.
@@ -27,7 +28,16 @@ public final class ComputedColumns {
 
     /// Sets them in a row of the table.
     public void fill(@Nullable Object[] row, ExecutionContext context) {
+        fill(row, Operators.frame(context, evaluators, new ConstraintChecks(null)));
+    }
+
+    /// As [#fill], for many rows.
+    public Consumer<@Nullable Object[]> in(ExecutionContext context) {
         Frame frame = Operators.frame(context, evaluators, new ConstraintChecks(null));
+        return row -> fill(row, frame);
+    }
+
+    private void fill(@Nullable Object[] row, Frame frame) {
         for (PlanNode.GeneratedColumn column : columns) {
             if (column.hidden()) {
                 row[column.position()] = frame.evaluate(column.value(), row);

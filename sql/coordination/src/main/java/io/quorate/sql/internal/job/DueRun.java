@@ -23,6 +23,10 @@ final class DueRun {
         }
     }
 
+    static boolean isCurrentAbandoned() {
+        return CURRENT.isBound() && CURRENT.get().abandoned.isDone();
+    }
+
     void run(Env env, Runnable work) {
         Cancellation cancellation = new Cancellation();
         abandoned.whenDone(cancellation::cancel);

@@ -5,6 +5,11 @@ import java.util.List;
 
 /// Tells the scheduler which work is due that no client holds. Several nodes may name the same piece.
 public interface JobSource {
+    /// Whether the calling thread runs due work that it must leave to another node, without undoing anything.
+    static boolean isAbandoned() {
+        return DueRun.isCurrentAbandoned();
+    }
+
     /// The pieces that are due by durable state, most urgent first, including those that are running. Called on one thread
     /// of the source's own, also while pieces run. It may wait, and may throw a QuorateException.
     List<Due> due();

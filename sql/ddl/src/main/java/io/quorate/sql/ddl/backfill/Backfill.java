@@ -1,6 +1,5 @@
 package io.quorate.sql.ddl.backfill;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
@@ -10,14 +9,20 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exclusion.Conflict;
 import io.quorate.sql.exclusion.ExclusionIndex;
+import io.quorate.sql.exec.backfill.BuildOwner;
+import io.quorate.sql.exec.backfill.BuildPlan;
+import io.quorate.sql.exec.backfill.RowMapping;
+import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.feed.log.TableCapture;
+import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
@@ -26,18 +31,18 @@ import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the entries of a new index, or the rows of a table under a new primary index, while nobody
 /// else writes to the table. The entries lie under an index number that no schema knows yet, so they
 /// can be committed in pages: a failure leaves keys that nobody will ever read.
 public final class Backfill {
-    private static final int ROWS_PER_PAGE = 1_000;
+    private final DdlSession session;
+    private final long role;
 
     private final SchemaTransaction changes;
     private final Schema schema;
@@ -48,6 +53,8 @@ public final class Backfill {
 
     /// Reads with the session's transaction, which sees the rows of its own writing, too.
     public Backfill(DdlSession session) {
+        this.session = session;
+        role = session.principal().oid();
         changes = session.changes();
         schema = changes.known();
         format = session.format();
@@ -93,51 +100,91 @@ public final class Backfill {
         }
     }
 
-    /// Enters every row of `table` into `index`.
-    ///
-    /// @param hiddenColumns sets in a row what its indexes are about
-    public void index(
-            TableDescriptor table,
-            IndexDescriptor index,
-            Consumer<@Nullable Object[]> hiddenColumns) {
-        TableLoad load = newLoad(new TableRows(table), List.of(index));
-        copy(
-                changes.transaction(),
-                table,
-                load,
-                (key, row) -> {
-                    hiddenColumns.accept(row);
-                    load.addEntries(key, row, TableLoad.NO_LINE);
-                });
+    /// By the table's statistics; 0 without any.
+    public static long estimateRows(TableDescriptor table) {
+        TableStatistics statistics = table.statistics();
+        return statistics == null ? 0 : (long) statistics.rows();
     }
 
-    /// Writes every row of `before`, and its index entries, as `after` has them.
+    /// Enters every row of `table` into `index`.
     ///
-    /// @param conversion makes the new row out of the old one
-    void rewrite(
-            InternalTransaction source,
-            TableDescriptor before,
-            TableDescriptor after,
-            UnaryOperator<@Nullable Object[]> conversion) {
-        TableRows rows = new TableRows(after);
-        TableLoad load = newLoad(rows, after.secondary());
-        boolean keepsKeys = before.hasHiddenRowId() && after.hasHiddenRowId();
-        copy(
-                source,
-                before,
-                load,
-                (oldKey, oldRow) -> {
-                    @Nullable Object[] row = conversion.apply(oldRow);
-                    load.add(
-                            keepsKeys ? rows.movedKey(oldKey) : load.newKey(row),
-                            row,
-                            TableLoad.NO_LINE);
-                });
+    /// @param table has the index, or one over the same expressions
+    public void index(TableDescriptor table, IndexDescriptor index) {
+        RowMapping mapping = mappingOf(table, index);
+        runExclusive(
+                changes.transaction(),
+                mapping,
+                () ->
+                        BuildPlan.ofIndexes(
+                                mapping.target().table(), session.generatedColumns(table)));
+    }
+
+    /// Computes the entries of an index in the session.
+    ///
+    /// @param table as for [#index]
+    public RowMapping mappingOf(TableDescriptor table, IndexDescriptor index) {
+        TableDescriptor target = table.withSecondary(List.of(index));
+        return table.columns().stream()
+                        .anyMatch(column -> column.isHidden() && index.isAbout(column.id()))
+                ? RowMapping.ofIndexes(target, null, session.hiddenColumns(table))
+                : RowMapping.ofIndexes(target, new BitSet(), _ -> {});
+    }
+
+    /// Runs a build that belongs to the session's transaction.
+    ///
+    /// @param plan as [BuildOwner#plan]
+    void runExclusive(
+            InternalTransaction reader, RowMapping mapping, Supplier<@Nullable BuildPlan> plan) {
+        TableDescriptor source = mapping.source().table();
+        BuildOwner owner =
+                new BuildOwner.Exclusive() {
+                    // Tasks miss uncommitted rows, and a kept snapshot would miss their pages.
+                    @Override
+                    public @Nullable BuildPlan plan() {
+                        return changes.keepsSnapshot()
+                                        || Schema.isTemporary(source.schema())
+                                        || reader.hasTouched(mapping.sourceRange())
+                                ? null
+                                : plan.get();
+                    }
+
+                    @Override
+                    public QuorateException duplicate(
+                            IndexDescriptor index, @Nullable Object[] row) {
+                        return Backfill.this.duplicate(mapping.target().table(), index, row);
+                    }
+
+                    @Override
+                    public InternalTransaction reader() {
+                        return reader;
+                    }
+
+                    @Override
+                    public KeySink newSink(Workspace memory) {
+                        return changes.newSink(memory);
+                    }
+                };
+        run(mapping, owner, estimateRows(source));
+    }
+
+    /// Runs a build under the session's role and limits.
+    public void run(RowMapping mapping, BuildOwner owner, long rowsTotal) {
+        TableDescriptor table = mapping.target().table();
+        String name = table.schema() + "." + table.name();
+        JobSpec spec =
+                new JobSpec(
+                        mapping.isRewrite() ? JobSpec.Kind.TABLE_REWRITE : JobSpec.Kind.INDEX_BUILD,
+                        mapping.isRewrite()
+                                ? name
+                                : table.secondary().getFirst().name() + " on " + name,
+                        schema.database().oid(),
+                        role);
+        session.builds().run(spec, mapping, owner, workspace, rowsTotal);
     }
 
     /// Writes rows of the visible columns into an empty table, with their index entries.
     ///
-    /// @param hiddenColumns as in [#index]
+    /// @param hiddenColumns sets in a row what its indexes are about
     /// @return how many
     public long load(
             TableDescriptor table,
@@ -171,24 +218,6 @@ public final class Backfill {
     private TableLoad newLoad(TableRows rows, List<IndexDescriptor> indexes) {
         return changes.newLoad(
                 rows, indexes, workspace, (index, row, _) -> duplicate(rows.table(), index, row));
-    }
-
-    /// Hands each row of a table to `writer`, which adds to the load, and finishes that.
-    private void copy(
-            InternalTransaction source,
-            TableDescriptor table,
-            TableLoad load,
-            BiConsumer<ByteSlice, @Nullable Object[]> writer) {
-        TableRows rows = new TableRows(table);
-        KeyRange range = Keys.ofIndex(table, table.primary());
-        try (Transaction.RowCursor cursor = source.scan(range, false, ROWS_PER_PAGE)) {
-            for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
-                Cancellation.step();
-                writer.accept(row.key(), rows.decode(row.key(), row.value()));
-                load.endRow();
-            }
-        }
-        load.finish();
     }
 
     public QuorateException duplicate(

@@ -59,8 +59,7 @@ public final class IndexRebuilds {
                         .allMatch(each -> each.state() == IndexDescriptor.State.VALID)) {
                     rebuilt = IndexCollations.withCurrentClasses(rebuilt, table, session);
                 }
-                new Backfill(session)
-                        .index(table, rebuilt, session.hiddenColumns(table.withIndex(rebuilt)));
+                new Backfill(session).index(table.withIndex(rebuilt), rebuilt);
                 if (rebuilt.isExclusion()) {
                     Backfill.checkExclusion(table, rebuilt, session);
                 }

@@ -8,6 +8,8 @@ import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.exec.backfill.BuildPlan;
+import io.quorate.sql.exec.backfill.RowMapping;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
@@ -62,15 +64,17 @@ public final class TableRewrites {
         TableDescriptor moved = withoutMissingValues(table).withStorage(changes.newId());
         Consumer<@Nullable Object[]> hiddenColumns = session.hiddenColumns(moved);
         new Backfill(session)
-                .rewrite(
+                .runExclusive(
                         changes.transaction(),
-                        table,
-                        moved,
-                        row -> {
-                            change.accept(row);
-                            hiddenColumns.accept(row);
-                            return row;
-                        });
+                        RowMapping.ofRewrite(
+                                table,
+                                moved,
+                                row -> {
+                                    change.accept(row);
+                                    hiddenColumns.accept(row);
+                                    return row;
+                                }),
+                        () -> null);
         changes.put(moved.withStatistics(null));
     }
 
@@ -102,14 +106,18 @@ public final class TableRewrites {
             TableDescriptor to,
             Map<Integer, Expression> using,
             DdlSession session) {
-        new Backfill(session).rewrite(source, from, to, session.conversion(from, to, using));
+        new Backfill(session)
+                .runExclusive(
+                        source,
+                        RowMapping.ofRewrite(from, to, session.conversion(from, to, using)),
+                        () -> new BuildPlan(from, session.conversionPlan(from, to, using), true));
         to.exclusions().forEach(index -> Backfill.checkExclusion(to, index, session));
         for (IndexDescriptor index : to.secondary()) {
             // The index of a deferrable constraint takes duplicates. A unique copy finds them, and
             // is left to garbage collection.
             if (index.isDistinct() && !index.unique()) {
                 IndexDescriptor copy = index.asUnique().withStorage(session.newId(), 1);
-                new Backfill(session).index(to, copy, session.hiddenColumns(to));
+                new Backfill(session).index(to, copy);
             }
         }
     }

@@ -9,8 +9,11 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor.State;
+import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.internal.job.JobSource;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
@@ -35,12 +38,16 @@ final class IndexJob {
 
     private static final long RETRY_NANOS = 200_000_000L;
 
+    /// The row count of a larger table is taken from its statistics.
+    private static final long COUNTED_ROWS_MAX = 1_000_000;
+
     /// What failures of nodes and regions cause. The job outlasts these.
     private static final Set<ErrorCode> TRANSIENT =
             Set.of(
                     ErrorCode.SERIALIZATION_FAILURE,
                     ErrorCode.NEWER_ROW,
                     ErrorCode.CANNOT_CONNECT_NOW,
+                    ErrorCode.CONNECTION_FAILURE,
                     ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN,
                     ErrorCode.SNAPSHOT_TOO_OLD);
 
@@ -93,7 +100,7 @@ final class IndexJob {
                     return;
                 }
             } catch (QuorateException error) {
-                if (!TRANSIENT.contains(error.code()) || schemas.isStopped()) {
+                if (!TRANSIENT.contains(error.code()) || isAbandoned()) {
                     throw error;
                 }
                 log.info("index job retries index={} reason=\"{}\"", indexOid, error.message());
@@ -101,6 +108,10 @@ final class IndexJob {
             }
             Cancellation.check();
         }
+    }
+
+    private boolean isAbandoned() {
+        return schemas.isStopped() || JobSource.isAbandoned();
     }
 
     /// Takes the lock again if it was lost. That waits for a node that has taken the job over.
@@ -157,39 +168,39 @@ final class IndexJob {
     private boolean backfill(TableDescriptor table) {
         report(IndexProgress.SCANNING, 0);
         IndexDescriptor index = Check.present(table.index(indexOid), "the job has an index");
-        OnlineBackfill backfill =
-                session.commitStep(
-                                () -> {
-                                    if (!isCurrent(table, session.changes().catalog())) {
-                                        return Optional.<OnlineBackfill>empty();
-                                    }
-                                    rowsTotal = rowsTotal == 0 ? countRows(table) : rowsTotal;
-                                    return Optional.of(
-                                            new OnlineBackfill(
-                                                    schemas, table, index, session, rowsTotal));
-                                })
-                        .orElse(null);
-        try (backfill) {
-            while (backfill != null && isCurrent(table, schemas.catalog())) {
-                locks.requireHeld();
-                OnlineBackfill.Outcome outcome =
-                        backfill.callsRoutine()
-                                ? session.commitStep(backfill::advance)
-                                : backfill.advance();
-                report(IndexProgress.SCANNING, backfill.rowsDone());
-                if (outcome == OnlineBackfill.Outcome.DONE) {
-                    return true;
-                }
-                if (outcome == OnlineBackfill.Outcome.BLOCKED) {
-                    awaitWriters();
-                }
-                Cancellation.check();
-            }
+        Optional<ConcurrentBuild> build =
+                session.commitStep(() -> {
+                    if (!isCurrent(table, session.changes().catalog())) {
+                        return Optional.empty();
+                    }
+                    rowsTotal = rowsTotal == 0 ? countRows(table) : rowsTotal;
+                    return Optional.of(
+                            new ConcurrentBuild(
+                                    schemas,
+                                    table,
+                                    index,
+                                    session,
+                                    rowsDone -> reportBackfill(table, rowsDone),
+                                    this::awaitWriters));
+                });
+        build.ifPresent(each -> each.run(rowsTotal));
+        return build.isPresent();
+    }
+
+    /// Throws SERIALIZATION_FAILURE if the job has lost its lock.
+    private void reportBackfill(TableDescriptor table, long rowsDone) {
+        locks.requireHeld();
+        if (!isCurrent(table, schemas.catalog())) {
+            throw SchemaPin.schemaChanged();
         }
-        return false;
+        report(IndexProgress.SCANNING, rowsDone);
     }
 
     private long countRows(TableDescriptor table) {
+        long estimate = Backfill.estimateRows(table);
+        if (estimate > COUNTED_ROWS_MAX) {
+            return estimate;
+        }
         if (table.query() != null && !table.query().populated()) {
             return 0;
         }
@@ -257,7 +268,7 @@ final class IndexJob {
     /// Waits for no writer: nothing ever read an unfinished index, and one that is being dropped is still
     /// complete. If this fails, or the node is stopping, another node continues the job.
     private void undo(boolean keepsIndex) {
-        if (schemas.isStopped()) {
+        if (isAbandoned()) {
             return;
         }
         try {

@@ -15,11 +15,14 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.plan.ConversionPlan;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -87,6 +90,15 @@ public interface DdlSession {
     /// @param using as in [io.quorate.sql.ddl.backfill.TableRewrites#rewrite]
     UnaryOperator<@Nullable Object[]> conversion(
             TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using);
+
+    /// The expressions of [#conversion].
+    ConversionPlan conversionPlan(
+            TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using);
+
+    /// The expressions of the table's generated and hidden columns.
+    List<PlanNode.GeneratedColumn> generatedColumns(TableDescriptor table);
+
+    Builds builds();
 
     /// Throws what the expression of a generated column is refused with.
     void checkGenerated(ColumnDescriptor column, TableDescriptor table);

@@ -383,7 +383,7 @@ public final class IndexChanges {
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.add(index);
         TableDescriptor indexed = table.withSecondary(secondary);
-        new Backfill(session).index(table, index, session.hiddenColumns(indexed));
+        new Backfill(session).index(indexed, index);
         changes.put(indexed);
     }
 

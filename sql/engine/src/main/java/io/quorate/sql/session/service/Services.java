@@ -9,6 +9,7 @@ import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
@@ -45,6 +46,7 @@ public record Services(
         TemporaryFiles files,
         Stages stages,
         Jobs jobs,
+        Builds builds,
         ClusterSessions sessions,
         ClusterLocks locks,
         NotificationHub notifications,

@@ -7,7 +7,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.IndexProgress;
-import io.quorate.sql.algebra.BoundConversion;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Session.Notice;
@@ -37,6 +36,7 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.RowConversion;
+import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
@@ -50,6 +50,8 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.build.Statements;
+import io.quorate.sql.plan.ConversionPlan;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.routine.SessionRoutines;
@@ -361,15 +363,10 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table) {
-        ComputedColumns columns =
-                new ComputedColumns(
-                        services.planner()
-                                .computed(
-                                        table,
-                                        services.binder().generatedOf(table, bindContext())));
+        ComputedColumns columns = new ComputedColumns(generatedColumns(table));
         ExecutionContext first = context(changes().known());
         if (!columns.callRoutine()) {
-            return row -> columns.fill(row, first);
+            return columns.in(first);
         }
         RightsDescriptor rights = changes().known().rights(table.oid());
         // Index functions run as the table's owner, not with the caller's privileges.
@@ -404,9 +401,26 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public UnaryOperator<@Nullable Object[]> conversion(
             TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using) {
-        BoundConversion bound = services.binder().conversion(before, after, using, bindContext());
-        return new RowConversion(services.planner().conversion(bound))
+        return new RowConversion(conversionPlan(before, after, using))
                 .in(context(changes().known()));
+    }
+
+    @Override
+    public ConversionPlan conversionPlan(
+            TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using) {
+        return services.planner()
+                .conversion(services.binder().conversion(before, after, using, bindContext()));
+    }
+
+    @Override
+    public List<PlanNode.GeneratedColumn> generatedColumns(TableDescriptor table) {
+        return services.planner()
+                .computed(table, services.binder().generatedOf(table, bindContext()));
+    }
+
+    @Override
+    public Builds builds() {
+        return services.builds();
     }
 
     @Override

@@ -77,6 +77,13 @@ final class RowFile implements AutoCloseable {
         added(out);
     }
 
+    /// An entry as [KeyMerge] reads it, in place of a row.
+    void addEntry(ByteSlice key, ByteSlice value, ByteSlice notes) {
+        ByteWriter out = unfinished();
+        KeyMerge.write(key, value, notes, out);
+        added(out);
+    }
+
     private ByteWriter unfinished() {
         return Check.present(block, "a finished file takes no more rows");
     }

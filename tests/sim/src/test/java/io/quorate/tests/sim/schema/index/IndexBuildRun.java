@@ -2,6 +2,7 @@ package io.quorate.tests.sim.schema.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
@@ -45,6 +46,9 @@ final class IndexBuildRun {
 
     static void run(long seed, IndexWorkload workload) {
         try (SimWorld world = new SimWorld(seed)) {
+            if (seed % 3 != 0) {
+                world.decline(Shortcut.LOCAL_BUILD);
+            }
             new IndexBuildRun(world, workload, seed % 4 != 1).run();
         }
     }

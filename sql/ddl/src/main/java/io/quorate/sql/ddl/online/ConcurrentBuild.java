@@ -1,0 +1,165 @@
+package io.quorate.sql.ddl.online;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.dependency.Uses;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.exec.backfill.BuildOwner;
+import io.quorate.sql.exec.backfill.BuildPlan;
+import io.quorate.sql.exec.backfill.RowMapping;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.InternalTransaction;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Gives the build of an index that all writers maintain its snapshots, checkpoints and repairs.
+///
+/// Regions refuse the entries whose keys a writer has touched since the round's snapshot, and [EntryRepair] takes over
+/// those rows. A writer that outdates an entry locks and deletes its key, whether or not it exists, so no stale entry is
+/// loaded.
+final class ConcurrentBuild implements BuildOwner.Concurrent {
+    private final SchemaManager schemas;
+    private final JobSession session;
+    private final long indexOid;
+    private final Backfill backfill;
+    private final RowMapping mapping;
+    private final BuildPlan plan;
+    private final IndexedRows rows;
+    private final EntryRepair repair;
+    private final boolean callsRoutine;
+    private final LongConsumer progress;
+    private final Runnable awaitWriters;
+
+    /// Runs until the round's entries are loaded, so that garbage collection keeps the writers' deletions.
+    private @Nullable InternalTransaction snapshot;
+
+    private JobRecord begun = JobRecord.begun(0);
+    private long rowsScanned;
+
+    /// Needs a transaction of the session.
+    ///
+    /// @param progress takes the number of rows that are done, and throws if the build must stop
+    ConcurrentBuild(
+            SchemaManager schemas,
+            TableDescriptor table,
+            IndexDescriptor index,
+            JobSession session,
+            LongConsumer progress,
+            Runnable awaitWriters) {
+        this.schemas = schemas;
+        this.session = session;
+        this.progress = progress;
+        this.awaitWriters = awaitWriters;
+        indexOid = index.oid();
+        backfill = new Backfill(session);
+        mapping = backfill.mappingOf(table, index);
+        plan = BuildPlan.ofIndexes(mapping.target().table(), session.generatedColumns(table));
+        rows = new IndexedRows(mapping, index, backfill);
+        repair = new EntryRepair(schemas, rows);
+        callsRoutine = Uses.callRoutine(table, session.changes().known());
+    }
+
+    /// Adds the missing entries, from the stored checkpoint on. Throws UNIQUE_VIOLATION for a duplicate.
+    void run(long rowsTotal) {
+        try {
+            backfill.run(mapping, this, rowsTotal);
+        } finally {
+            releaseSnapshot();
+        }
+    }
+
+    @Override
+    public BuildPlan plan() {
+        return plan;
+    }
+
+    @Override
+    public QuorateException duplicate(IndexDescriptor index, @Nullable Object[] row) {
+        return backfill.duplicate(mapping.target().table(), index, row);
+    }
+
+    @Override
+    public Round beginRound() {
+        releaseSnapshot();
+        InternalTransaction reader = schemas.beginOptimistic();
+        snapshot = reader;
+        begun = JobRecord.read(reader, indexOid);
+        KeyRange range = mapping.sourceRange();
+        // A checkpoint outside the table is from before a rewrite.
+        boolean resumes = range.contains(begun.nextKey()) || begun.nextKey().equals(range.end());
+        rowsScanned = resumes ? begun.rowsDone() : 0;
+        report();
+        return new Round(reader, resumes ? begun.nextKey() : range.start());
+    }
+
+    /// Leaves the record alone if another node that runs the same job has changed it.
+    @Override
+    public void checkpoint(ByteSlice next) {
+        InternalTransaction transaction = schemas.beginOptimistic();
+        try {
+            if (JobRecord.read(transaction, indexOid).equals(begun)) {
+                new JobRecord(begun.replaces(), next, rowsScanned).write(transaction, indexOid);
+                transaction.commit(Timestamp.MAX);
+            }
+        } finally {
+            transaction.rollback();
+        }
+        schemas.env().metrics().counter("quorate_sql_index_backfill_batches_total").increment();
+    }
+
+    /// A step that ran again would skip the row at which it failed, so the round starts over instead.
+    @Override
+    public void inSession(Runnable work) {
+        boolean[] hasRun = {false};
+        step(() -> {
+            if (hasRun[0]) {
+                throw SchemaPin.schemaChanged();
+            }
+            hasRun[0] = true;
+            work.run();
+            return true;
+        });
+    }
+
+    @Override
+    public void scanned(long count) {
+        rowsScanned += count;
+        report();
+    }
+
+    @Override
+    public void repair(List<KeyValue> refused) {
+        refused.forEach(entry -> repair.add(rows.rowKeyOf(entry.key(), entry.value())));
+        for (report(); repair.rowsLeft() > 0; report()) {
+            if (!step(repair::advance)) {
+                awaitWriters.run();
+            }
+        }
+    }
+
+    /// Users' functions need a transaction of the session.
+    private boolean step(Supplier<Boolean> work) {
+        return callsRoutine ? session.commitStep(work) : work.get();
+    }
+
+    private void report() {
+        Cancellation.check();
+        progress.accept(Math.max(0, rowsScanned - repair.rowsLeft()));
+    }
+
+    private void releaseSnapshot() {
+        if (snapshot != null) {
+            snapshot.rollback();
+            snapshot = null;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorate.sql.exec.backfill;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Shortcut;
+
+/// The bounds of a build's steps.
+///
+/// @param smallBytes a table up to this size is not worth tasks
+/// @param scanBytes the rows that one scan task reads
+/// @param roundBytes a round takes no further region once one node holds runs of this size
+/// @param loadBytes about what one load task writes, which becomes a region
+/// @param pageBytes one log entry
+record BuildSizes(
+        long smallBytes, long scanBytes, long roundBytes, long loadBytes, long pageBytes) {
+    /// What a version takes in a region besides its key and value.
+    private static final int VERSION_BYTES = 24;
+
+    private static final int SAMPLES_PER_LOAD = 64;
+
+    /// Gives the small tables of simulations several tasks, rounds and pages.
+    private static final BuildSizes TINY = new BuildSizes(0, 2 << 10, 256, 16 << 10, 1 << 10);
+
+    static BuildSizes of(BuildNode node, boolean isConcurrent) {
+        if (!node.env().allows(Shortcut.LOCAL_BUILD)) {
+            return TINY;
+        }
+        long regionBytes = Math.min(1L << 30, node.loader().regionBytesMax());
+        // A writer of one of a page's keys waits for the whole page.
+        long pageBytes = isConcurrent ? 192 << 10 : Math.min(7 << 20, regionBytes / 8);
+        return new BuildSizes(1 << 20, 256 << 20, 4L << 30, regionBytes / 2, pageBytes);
+    }
+
+    /// The unit of `loadBytes`, `pageBytes` and [#sampleBytes].
+    static long storedBytes(ByteSlice key, ByteSlice value) {
+        return (long) VERSION_BYTES + key.length() + value.length();
+    }
+
+    /// The distance between the samples of a run.
+    int sampleBytes() {
+        return (int) Math.max(1, loadBytes / SAMPLES_PER_LOAD);
+    }
+}

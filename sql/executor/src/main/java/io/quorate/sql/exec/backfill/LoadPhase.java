@@ -1,0 +1,185 @@
+package io.quorate.sql.exec.backfill;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.InternalTransaction;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The second half of a round: cuts each index into key ranges by the samples of its runs, splits regions there, and has
+/// their leaders load them.
+final class LoadPhase {
+    /// After so many losses in a row the coordinator's node runs the tasks, since the others may not reach each other.
+    private static final int REMOTE_LOSSES_MAX = 3;
+
+    private static final int LOSSES_MAX = 10;
+
+    private final BuildJob build;
+    private final ScanPhase scans;
+    private final Timestamp snapshot;
+    private final Timestamp start;
+    private final TableRows target;
+    private final Deque<KeyRange> waiting = new ArrayDeque<>();
+    private final Set<NodeId> lost = new TreeSet<>();
+
+    /// Since the last range was loaded.
+    private int losses;
+
+    /// The progress that one range stands for.
+    private double regionsPerRange;
+
+    LoadPhase(BuildJob build, ScanPhase scans, Timestamp snapshot, Timestamp start) {
+        this.build = build;
+        this.scans = scans;
+        this.snapshot = snapshot;
+        this.start = start;
+        target = build.mapping().target();
+    }
+
+    void run() {
+        build.progress().add(BuildProgress.LOADING, 0);
+        // The rows come first: the error for a duplicate entry reads its row.
+        List<IndexDescriptor> indexes = new ArrayList<>(target.table().secondary());
+        if (build.mapping().isRewrite()) {
+            indexes.addFirst(target.table().primary());
+        }
+        List<List<KeyRange>> ranges = indexes.stream().map(this::cut).toList();
+        regionsPerRange =
+                (double) scans.regions() / Math.max(1, ranges.stream().mapToInt(List::size).sum());
+        for (int i = 0; i < indexes.size(); i++) {
+            load(indexes.get(i), ranges.get(i));
+        }
+    }
+
+    private List<KeyRange> cut(IndexDescriptor index) {
+        KeyRange whole = Keys.ofIndex(target.table(), index);
+        List<ScanTask.Run> runs = scans.runsIn(whole);
+        if (runs.isEmpty()) {
+            return List.of();
+        }
+        List<ByteSlice> samples =
+                runs.stream().flatMap(run -> run.samples().stream()).sorted().toList();
+        long count =
+                Math.ceilDiv(
+                        (long) samples.size() * build.sizes().sampleBytes(),
+                        build.sizes().loadBytes());
+        List<KeyRange> ranges = new ArrayList<>();
+        ByteSlice from = Collections.min(runs.stream().map(run -> run.range().start()).toList());
+        for (long i = 1; i < count; i++) {
+            ByteSlice splitter = samples.get((int) (i * samples.size() / count));
+            if (!splitter.equals(from)) {
+                ranges.add(new KeyRange(from, splitter));
+                from = splitter;
+            }
+        }
+        ranges.add(new KeyRange(from, whole.end()));
+        return ranges;
+    }
+
+    private void load(IndexDescriptor index, List<KeyRange> ranges) {
+        for (int i = 1; i < ranges.size(); i++) {
+            Cancellation.check();
+            build.node().loader().splitAhead(ranges.get(i).start());
+        }
+        waiting.addAll(ranges);
+        while (!waiting.isEmpty()) {
+            for (int i = 0; i < build.window(); i++) {
+                submitNext(index);
+            }
+            build.job().tasks().awaitAll();
+            if (!lost.isEmpty()) {
+                if (++losses == LOSSES_MAX) {
+                    throw new QuorateException(
+                            ErrorCode.IO_ERROR,
+                            "could not read the temporary files of job "
+                                    + build.job().id()
+                                    + " on node "
+                                    + lost.iterator().next().value());
+                }
+                scans.repeat(lost, losses >= REMOTE_LOSSES_MAX);
+                lost.clear();
+            }
+        }
+    }
+
+    private void submitNext(IndexDescriptor index) {
+        KeyRange range = lost.isEmpty() ? waiting.poll() : null;
+        if (range == null) {
+            return;
+        }
+        KeyRange first = range.intersect(build.locate(range.start()));
+        LoadTask task =
+                new LoadTask(
+                        build.job().id(),
+                        range,
+                        scans.runsIn(range).stream().map(ScanTask.Run::address).toList(),
+                        start,
+                        build.owner() instanceof BuildOwner.Concurrent,
+                        build.sizes().pageBytes());
+        build.job()
+                .tasks()
+                .submit(
+                        LoadTask.TYPE,
+                        build.place(first, losses >= REMOTE_LOSSES_MAX),
+                        () -> task,
+                        (_, output) -> {
+                            finish(index, range, output);
+                            submitNext(index);
+                        });
+    }
+
+    private void finish(IndexDescriptor index, KeyRange range, LoadTask.Output output) {
+        switch (output) {
+            case LoadTask.Duplicate(KeyValue entry) ->
+                    throw build.owner().duplicate(index, rowOf(index, entry));
+            case LoadTask.Lost(NodeId node) -> {
+                lost.add(node);
+                waiting.add(range);
+            }
+            case LoadTask.Loaded loaded -> {
+                losses = 0;
+                if (build.owner() instanceof BuildOwner.Concurrent concurrent) {
+                    concurrent.repair(loaded.refused());
+                }
+                ByteSlice next = loaded.next();
+                if (next == null) {
+                    build.progress().add(BuildProgress.LOADING, regionsPerRange);
+                } else {
+                    waiting.addFirst(new KeyRange(next, range.end()));
+                }
+            }
+        }
+    }
+
+    private @Nullable Object[] rowOf(IndexDescriptor index, KeyValue entry) {
+        if (index.equals(target.table().primary())) {
+            return target.decode(entry.key(), entry.value());
+        }
+        BuildNode node = build.node();
+        InternalTransaction reader =
+                node.transactions()
+                        .readAt(build.mapping().isRewrite() ? node.timestamps().get() : snapshot);
+        ByteSlice key = target.rowKeyOf(index, entry.key(), entry.value());
+        @Nullable Object[] row =
+                target.decode(key, Check.present(reader.get(key), "an entry has a row"));
+        build.plan().hiddenColumns(ExecutionContext.ofPart(reader, build.limits())).accept(row);
+        return row;
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorate.sql.exec.backfill;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.load.TableLoad;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import java.util.BitSet;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// What a build makes of each stored row of a table.
+///
+/// @param source decodes the columns that are needed
+/// @param target its secondary indexes are those to fill
+/// @param isRewrite whether the target's rows are written too; otherwise they are the source's
+/// @param convert gives the target's row with its hidden columns, and may reuse its argument
+public record RowMapping(
+        TableRows source,
+        TableRows target,
+        boolean isRewrite,
+        UnaryOperator<@Nullable Object[]> convert) {
+    /// For the entries of the table's secondary indexes.
+    ///
+    /// @param inputs the positions that `hiddenColumns` reads; null if unknown
+    public static RowMapping ofIndexes(
+            TableDescriptor table,
+            @Nullable BitSet inputs,
+            Consumer<@Nullable Object[]> hiddenColumns) {
+        BitSet wanted = new BitSet();
+        for (int i = 0; i < table.columns().size(); i++) {
+            wanted.set(i, inputs == null || inputs.get(i) || isIndexed(table, i));
+        }
+        return new RowMapping(
+                new TableRows(table, wanted),
+                new TableRows(table),
+                false,
+                row -> {
+                    hiddenColumns.accept(row);
+                    return row;
+                });
+    }
+
+    public static RowMapping ofRewrite(
+            TableDescriptor before,
+            TableDescriptor after,
+            UnaryOperator<@Nullable Object[]> convert) {
+        return new RowMapping(new TableRows(before), new TableRows(after), true, convert);
+    }
+
+    static boolean isIndexed(TableDescriptor table, int position) {
+        int id = table.columns().get(position).id();
+        return table.secondary().stream().anyMatch(index -> index.isAbout(id));
+    }
+
+    public KeyRange sourceRange() {
+        return Keys.ofIndex(source.table(), source.table().primary());
+    }
+
+    /// The target's row for a stored row of the source.
+    public @Nullable Object[] rowOf(ByteSlice key, ByteSlice value) {
+        return convert.apply(source.decode(key, value));
+    }
+
+    boolean makesRowIds() {
+        return target.table().hasHiddenRowId() && !source.table().hasHiddenRowId();
+    }
+
+    /// Adds the keys for a stored row to a load.
+    void addTo(TableLoad load, KeyValue stored) {
+        Cancellation.step();
+        @Nullable Object[] row = rowOf(stored.key(), stored.value());
+        if (isRewrite) {
+            boolean keepsKey = source.table().hasHiddenRowId() && target.table().hasHiddenRowId();
+            load.add(
+                    keepsKey ? target.movedKey(stored.key()) : load.newKey(row),
+                    row,
+                    TableLoad.NO_LINE);
+        } else {
+            load.addEntries(stored.key(), row, TableLoad.NO_LINE);
+        }
+        load.endRow();
+    }
+}

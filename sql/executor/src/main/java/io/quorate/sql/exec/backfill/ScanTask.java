@@ -1,0 +1,92 @@
+package io.quorate.sql.exec.backfill;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.sql.exec.load.TableLoad;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.internal.job.JobResources;
+import io.quorate.sql.internal.job.TaskType;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.internal.InternalTransaction;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads rows at a snapshot, and leaves their keys in sorted runs on its node. Each attempt gives the same keys.
+///
+/// @param plan a [BuildPlan]
+/// @param round the start timestamp of its round; runs of earlier rounds are deleted
+/// @param rowIds what new hidden row ids begin with
+record ScanTask(
+        ByteSlice plan,
+        KeyRange range,
+        Timestamp snapshot,
+        Timestamp round,
+        Timestamp rowIds,
+        long bytesMax,
+        int sampleBytes,
+        long memoryBytes,
+        long fileBytesMax) {
+    static final TaskType<ScanTask, Output> TYPE =
+            new TaskType<>(
+                    "build-scan",
+                    Codecs.versioned(1, ScanTask.class),
+                    Codecs.versioned(1, Output.class));
+
+    /// @param next the first row that was not read; null if none is left
+    /// @param hasDuplicate whether it stopped at a duplicate, whose error only the session can word
+    record Output(List<Run> runs, long rows, @Nullable ByteSlice next, boolean hasDuplicate) {}
+
+    /// Keys of one index.
+    record Run(
+            RunAddress address,
+            KeyRange range,
+            long bytes,
+            int blockBytesMax,
+            List<ByteSlice> samples) {}
+
+    Output run(BuildNode node, JobResources resources) {
+        try {
+            return run(
+                    node,
+                    resources,
+                    (index, _, _) ->
+                            new QuorateException(ErrorCode.UNIQUE_VIOLATION, index.name()));
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.UNIQUE_VIOLATION) {
+                throw error;
+            }
+            return new Output(List.of(), 0, null, true);
+        }
+    }
+
+    Output run(BuildNode node, JobResources resources, TableLoad.Duplicates duplicates) {
+        RunStore store = resources.get(RunStore.class, () -> new RunStore(fileBytesMax));
+        store.dropBefore(round);
+        InternalTransaction reader = node.transactions().readAt(snapshot);
+        PeekedRows rows = new PeekedRows(reader, range);
+        try (Workspace workspace = node.newWorkspace(memoryBytes, store.quota());
+                RunWriter runs = new RunWriter(node, store, round, sampleBytes)) {
+            RowMapping mapping =
+                    BuildPlan.decode(plan, node.expressions())
+                            .mapping(ExecutionContext.ofPart(reader, workspace));
+            TableLoad load =
+                    new TableLoad(
+                            mapping.target(),
+                            mapping.target().table().secondary(),
+                            runs,
+                            workspace,
+                            duplicates,
+                            () -> rowIds);
+            rows.read(Long.MAX_VALUE, bytesMax, row -> mapping.addTo(load, row));
+            load.finish();
+            node.env().metrics().counter("quorate_sql_build_scanned_rows_total").add(rows.rows());
+            return new Output(runs.written(), rows.rows(), rows.nextKey(), false);
+        } finally {
+            rows.close();
+        }
+    }
+}
