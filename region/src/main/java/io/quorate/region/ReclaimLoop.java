@@ -1,9 +1,11 @@
 package io.quorate.region;
 
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.region.internal.StoreConversion;
 import io.quorate.region.layout.LayoutConverter;
 import io.quorate.region.layout.VersionEngine;
 import java.util.function.BooleanSupplier;
@@ -32,7 +34,11 @@ final class ReclaimLoop {
     /// On a thread of its own, because a compaction may take minutes.
     void start() {
         converter.begin();
-        task = env.tasks().startLoop("region-reclaim", this::run);
+        task = env.tasks().startLoop("region-reclaim", () -> Priority.BULK.run(this::run));
+    }
+
+    StoreConversion conversion() {
+        return converter;
     }
 
     /// After [StorageEngine#stopWaiting].

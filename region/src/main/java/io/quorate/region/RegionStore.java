@@ -40,6 +40,8 @@ import io.quorate.region.closed.TimestampCloser;
 import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
+import io.quorate.region.internal.SizeEstimates;
+import io.quorate.region.internal.StoreConversion;
 import io.quorate.region.internal.maintenance.MaintenanceRequest;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.maintenance.BackgroundChecks;
@@ -235,7 +237,16 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         env.network().serve(RegionServices.CLOSE, (_, request) -> quiet.close(request));
         env.network().serve(RegionServices.STATUS, (_, range) -> status(range));
         env.network()
+                .serve(
+                        SizeEstimates.SERVICE,
+                        (_, range) -> closed ? -1 : RegionSize.estimate(engine, range));
+        env.network()
                 .serve(MaintenanceRequest.SERVICE, (_, request) -> maintenance.handle(request));
+    }
+
+    /// For Quorate's own modules. Its type is internal, so any release may change it.
+    public StoreConversion conversion() {
+        return reclaimLoop.conversion();
     }
 
     /// Starts the store's cluster-wide work, such as splits and reports to the directory, and returns its router.

@@ -36,6 +36,7 @@ import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.monitor.Release;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ClientLimits;
+import io.quorate.sql.ddl.legacy.LayoutConversionJob;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.internal.SystemKeys;
 import io.quorate.tso.NodeRegistry;
@@ -209,6 +210,7 @@ public final class QuorateNode implements AutoCloseable {
                 .serve(JoinService.JOIN, (_, request) -> JoinService.admit(registry, request));
         transactions.setMembers(tso.meta()::currentNodes);
         sql.start();
+        sql.jobs().schedule(new LayoutConversionJob(env, sql.jobs(), regions.conversion()));
         regions.keepTogether(sql.keyGroups());
         regions.startMerging(sql.mergePolicy());
         garbageCollection =

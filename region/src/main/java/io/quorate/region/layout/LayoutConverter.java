@@ -3,18 +3,22 @@ package io.quorate.region.layout;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.raftstore.raft.progress.Progress;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
+import io.quorate.region.internal.StoreConversion;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Paces the conversion of a store's data, once the cluster version allows it. It converts a portion at a time and marks the old
 /// copy as garbage, so that the caller can reclaim its space before the next.
-public final class LayoutConverter {
+public final class LayoutConverter implements StoreConversion {
     private static final Logger log = LoggerFactory.getLogger(LayoutConverter.class);
 
     /// Writers wait for one step: a few milliseconds.
@@ -34,6 +38,8 @@ public final class LayoutConverter {
     private final VersionEngine engine;
     private final long portionBytesMax;
     private final LongAdder convertedBytes;
+    private volatile @Nullable Progress progress;
+    private volatile long pausedUntilNanos;
 
     public LayoutConverter(Env env, VersionEngine engine) {
         this(env, engine, PORTION_BYTES_MAX);
@@ -42,6 +48,7 @@ public final class LayoutConverter {
     LayoutConverter(Env env, VersionEngine engine, long portionBytesMax) {
         this.portionBytesMax = portionBytesMax;
         this.env = env;
+        pausedUntilNanos = env.clock().nanos();
         this.engine = engine;
         convertedBytes = env.metrics().counter("quorate_region_converted_bytes_total");
         env.metrics().gauge("quorate_region_unconverted_stores_count", () -> isDone() ? 0 : 1);
@@ -66,9 +73,10 @@ public final class LayoutConverter {
         if (from == null || !isDue()) {
             return;
         }
+        measure(from);
         ByteSlice reached = from;
         long bytes = 0;
-        while (!isDone()
+        while (isDue()
                 && bytes < portionBytesMax
                 && engine.backlog() == 0
                 && mayGoOn.getAsBoolean()) {
@@ -96,11 +104,40 @@ public final class LayoutConverter {
             }
         }
         if (isDone()) {
+            progress = null;
             log.info("stored rows are converted bytes={}", convertedBytes.sum());
         }
     }
 
+    @Override
+    public @Nullable Progress progress() {
+        return isDue() ? progress : null;
+    }
+
+    @Override
+    public void pause(Duration duration) {
+        pausedUntilNanos = env.clock().nanos() + duration.toNanos();
+    }
+
+    /// The total is measured once, since converted rows take twice their space until it is reclaimed.
+    private void measure(ByteSlice frontier) {
+        Progress last = progress;
+        long total = last == null ? bytesFrom(ByteSlice.EMPTY) : last.totalBytes();
+        progress =
+                new Progress(
+                        Math.max(last == null ? 0 : last.doneBytes(), total - bytesFrom(frontier)),
+                        total);
+    }
+
+    private long bytesFrom(ByteSlice key) {
+        ByteSlice lower = VersionKey.prefix(key);
+        return engine.estimateBytes(Family.WRITE, lower, null)
+                + engine.estimateBytes(Family.DEFAULT, lower, null);
+    }
+
     private boolean isDue() {
-        return !isDone() && (engine.usesSections() || ClusterFeature.NEWEST_SECTION.isActive(env));
+        return !isDone()
+                && env.clock().nanos() - pausedUntilNanos >= 0
+                && (engine.usesSections() || ClusterFeature.NEWEST_SECTION.isActive(env));
     }
 }

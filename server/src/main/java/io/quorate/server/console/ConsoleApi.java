@@ -92,6 +92,7 @@ public final class ConsoleApi implements Function<Request, Response> {
             case "GET /api/regions" ->
                     rows(node, login, request, sql -> sql.query(Queries.REGIONS));
             case "GET /api/sizes" -> rows(node, login, request, sql -> sql.query(Queries.SIZES));
+            case "GET /api/jobs" -> rows(node, login, request, sql -> sql.query(Queries.JOBS));
             case "GET /api/events" ->
                     isMonitor
                             ? Json.ok(

@@ -21,6 +21,16 @@ final class Queries {
             LIMIT 5000
             """;
 
+    static final String JOBS =
+            """
+            SELECT id, kind, description, database, user_name AS "user", coordinator, status, phase, percent, error,
+                   array_to_string(nodes, ', ') AS nodes, date_part('epoch', time_left) AS "secondsLeft",
+                   date_part('epoch', coalesce(ended_at, clock_timestamp()) - started_at) AS seconds,
+                   date_part('epoch', ended_at) AS ended
+            FROM quorate_internal.jobs
+            ORDER BY status IN ('running', 'canceling') DESC, started_at DESC NULLS LAST LIMIT 500
+            """;
+
     static final String TRANSACTIONS =
             """
             SELECT pid, usename::text AS "user", datname::text AS database,

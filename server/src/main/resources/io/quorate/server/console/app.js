@@ -4,6 +4,7 @@ import {h, patch} from './dom.js';
 import {button} from './parts.js';
 import bank from './bank.js';
 import events from './events.js';
+import jobs from './jobs.js';
 import overview from './overview.js';
 import regions from './regions.js';
 import statements from './statements.js';
@@ -19,7 +20,7 @@ let typing = 0;
 let round = 0;
 
 const pages = () => ({
-  ...session?.demo && {bank}, ...session?.monitor && {overview, regions}, statements, transactions,
+  ...session?.demo && {bank}, ...session?.monitor && {overview, regions}, statements, transactions, jobs,
   ...session?.monitor && {events},
 });
 

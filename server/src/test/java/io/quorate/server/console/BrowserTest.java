@@ -79,6 +79,11 @@ final class BrowserTest {
             browser.await("node 3 started");
             browser.screenshot("events");
 
+            run(holder, "ANALYZE " + table);
+            browser.click("//a[.='Jobs']");
+            browser.await("succeeded");
+            assertShownAsText(browser, "jobs");
+
             try (Connection other = cluster.connect(1, "quorate", "secret")) {
                 String update = "UPDATE " + table + " SET v = 'b' WHERE id = 1";
                 run(holder, "BEGIN", update);

@@ -42,6 +42,7 @@ final class MonitoringTest {
                     "sizes",
                     "statements",
                     "transactions",
+                    "jobs",
                     "events");
 
     private ServedCluster cluster;
@@ -142,6 +143,24 @@ final class MonitoringTest {
                                 first,
                                 "SELECT length(plan) < 5000 FROM pg_stat_statements WHERE query LIKE 'SELECT x + x%'"))
                 .containsExactly("t");
+    }
+
+    @Test
+    void jobsAreListedWithDetailsForTheirUsers() throws SQLException, IOException {
+        run(
+                first,
+                "CREATE TABLE surveyed (id int)",
+                "ANALYZE surveyed",
+                "DROP TABLE surveyed",
+                "CREATE ROLE bystander LOGIN PASSWORD 'secret'");
+        assertThat(cluster.get("/api/jobs", superuser).json())
+                .anySatisfy(job -> {
+                    assertThat(job.get("description").asText()).isEqualTo("public.surveyed");
+                    assertThat(job.get("percent").asInt()).isEqualTo(100);
+                });
+        assertThat(cluster.get("/api/jobs", logIn("bystander", "secret")).body())
+                .contains("analyze")
+                .doesNotContain("surveyed");
     }
 
     @Test

@@ -44,6 +44,7 @@ import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.ddl.statistics.TableSampler;
 import io.quorate.sql.exec.RowClosures;
 import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.distributed.ClusterStages;
@@ -73,6 +74,7 @@ import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.EventsView;
+import io.quorate.sql.system.JobsView;
 import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
@@ -214,6 +216,10 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         StatementMonitor monitor = new StatementMonitor(env, meta::nodes);
         events = new ClusterEvents(env, meta::nodes);
         SlotStore replicationSlots = new SlotStore(transactions);
+        ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
+        Supplier<SessionLocks> backgroundLocks =
+                () -> locks.open(freeProcessId(), () -> 0, () -> {});
+        Jobs jobs = new Jobs(env, regions, processors, transactions, meta::nodes, backgroundLocks);
         SystemCatalog system =
                 new SystemCatalog(
                         env.metrics(),
@@ -222,11 +228,10 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                                 StatementsView.of(monitor),
                                 TableRegionsView.of(regions),
                                 TableSizesView.of(env, regions),
-                                EventsView.of(events)),
+                                EventsView.of(events),
+                                JobsView.of(jobs.registry())),
                         replicationSlots::all);
-        ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
-        Supplier<SessionLocks> backgroundLocks =
-                () -> locks.open(freeProcessId(), () -> 0, () -> {});
+
         schemas =
                 new SchemaManager(
                         env,
@@ -253,7 +258,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         memory,
                         files,
                         processors);
-        Jobs jobs = new Jobs(env, regions, processors, transactions, meta::nodes, backgroundLocks);
+
         DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
         Sequences sequences = new Sequences(env, transactions);
         ClusterSessions clusterSessions = new ClusterSessions(env, meta::nodes, new OwnSessions());
@@ -268,7 +273,16 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         new DdlStatements(ddl, schemas, meta, clusterSessions, sequences),
                         sequences,
                         new StatisticsKeeper(
-                                env,
+                                jobs,
+                                new TableSampler(
+                                        env,
+                                        jobs,
+                                        regions,
+                                        transactions,
+                                        functions,
+                                        TableSampler.Limits.STANDARD),
+                                meta::nodes,
+                                locks::isHost,
                                 schemas,
                                 (table, schema) ->
                                         binder.generatedOf(
@@ -624,7 +638,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         services.jobs().stop();
         services.plans().budget().close();
         services.notifications().stop();
-        services.statistics().stop();
+
         services.sequences().stop();
         schemas.stop();
         services.locks().stop();

@@ -99,6 +99,9 @@ public final class StatementPrivileges {
                                             rightsToLock(lock.mode()),
                                             principal,
                                             new HashSet<>()));
+            case SessionStatement.ShowJobs _, SessionStatement.CancelJob _ -> {
+                // Checked for each job.
+            }
             case SessionStatement.ShowNodes _ -> {
                 if (!principal.hasPrivilegesOf(RoleDirectory.MONITOR)) {
                     throw superuserOnly("run SHOW NODES")

@@ -148,9 +148,17 @@ final class SessionStatements {
                     tokens.accept("from", "table") ? grammar.names.qualified() : null, position);
         }
         String name = settingNameOrAll();
-        return name.equals("nodes")
-                ? new SessionStatement.ShowNodes(position)
-                : new SessionStatement.Show(name, position);
+        return switch (name) {
+            case "nodes" -> new SessionStatement.ShowNodes(position);
+            case "jobs" -> new SessionStatement.ShowJobs(position);
+            default -> new SessionStatement.Show(name, position);
+        };
+    }
+
+    Statement cancelJob() {
+        int position = tokens.next().position();
+        tokens.expectWord("job");
+        return new SessionStatement.CancelJob(tokens.integer(), position);
     }
 
     SessionStatement.Reset reset() {

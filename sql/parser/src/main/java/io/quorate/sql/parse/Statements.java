@@ -27,6 +27,9 @@ final class Statements {
         if (tokens.atWord("flashback")) {
             return grammar.utilities.flashback();
         }
+        if (tokens.atWord("cancel")) {
+            return grammar.session.cancelJob();
+        }
         if (first.kind() != TokenKind.KEYWORD) {
             throw tokens.syntaxError();
         }

@@ -5,6 +5,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.InternalErrors;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,7 +20,7 @@ final class HostedJob {
     private final Promise<Boolean> released = new Promise<>();
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// The tasks whose reply has not been fetched. Guarded by `lock`, as are the next two fields.
+    /// The tasks whose reply is not acknowledged. Guarded by `lock`, as are the next two fields.
     private final Map<Long, Task> tasks = new TreeMap<>();
 
     private int running;
@@ -53,6 +54,7 @@ final class HostedJob {
         } finally {
             lock.unlock();
         }
+        env.metrics().counter("quorate_sql_job_tasks_total").increment();
         env.tasks().start("job-task", () -> run(task, body));
     }
 
@@ -72,7 +74,7 @@ final class HostedJob {
         }
     }
 
-    /// The task's reply, which is given once; null if the task is still running after the wait.
+    /// The task's reply; null if the task is still running after the wait.
     @Nullable TaskReply poll(long id, long waitNanos) {
         Task task;
         lock.lock();
@@ -85,16 +87,17 @@ final class HostedJob {
             return new TaskReply.Unknown();
         }
         task.polledNanos().set(env.clock().nanos());
-        TaskReply reply = task.reply().await(env, waitNanos);
-        if (reply != null) {
-            lock.lock();
-            try {
-                tasks.remove(id);
-            } finally {
-                lock.unlock();
-            }
+        return task.reply().await(env, waitNanos);
+    }
+
+    /// Drops replies that the coordinator has received.
+    void forget(List<Long> ids) {
+        lock.lock();
+        try {
+            ids.forEach(tasks::remove);
+        } finally {
+            lock.unlock();
         }
-        return reply;
     }
 
     /// Cancels the tasks that nobody has polled for so long.

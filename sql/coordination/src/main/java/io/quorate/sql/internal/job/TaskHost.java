@@ -25,6 +25,8 @@ final class TaskHost {
             new ConcurrentHashMap<>();
     private final Map<Long, HostedJob> jobs = new ConcurrentSkipListMap<>();
 
+    private volatile boolean isStopped;
+
     TaskHost(Env env, int width) {
         this.env = env;
         this.width = width;
@@ -35,6 +37,7 @@ final class TaskHost {
     }
 
     void stop() {
+        isStopped = true;
         jobs.values().forEach(HostedJob::end);
     }
 
@@ -63,7 +66,9 @@ final class TaskHost {
             return known;
         }
         created.released().whenDone(_ -> jobs.remove(job, created));
-        if (!coordinator.equals(env.node())) {
+        if (isStopped) {
+            created.end();
+        } else if (!coordinator.equals(env.node())) {
             env.tasks().start("job-watch", () -> watch(job, created, coordinator));
         }
         return created;
@@ -97,7 +102,7 @@ final class TaskHost {
         if (handler == null || hosted == null) {
             return new TaskReply.Unknown();
         }
-        env.metrics().counter("quorate_sql_job_tasks_total").increment();
+        hosted.forget(start.received());
         hosted.start(
                 start.task(),
                 () -> new TaskReply.Done(width, handler.run(start.input(), hosted.resources())));

@@ -28,10 +28,16 @@ import org.jspecify.annotations.Nullable;
 /// coordinator's thread, which also runs all callbacks.
 public final class TaskQueue {
     /// A node that does not answer polls for so long is taken for lost.
-    private static final long SILENCE_NANOS = 10_000_000_000L;
+    private static final long SILENCE_NANOS = 15_000_000_000L;
 
     /// A lost node gets no tasks for so long.
     private static final long AVOID_NANOS = 30_000_000_000L;
+
+    /// A node is also taken for lost after so many refused connections in a row.
+    private static final int REFUSALS_MAX = 5;
+
+    /// A task that has waited for so long is placed again, since leaders move.
+    private static final long PLACEMENT_NANOS = 60_000_000_000L;
 
     private static final long RETRY_NANOS = 200_000_000L;
     private static final int ATTEMPTS_MAX = 10;
@@ -73,11 +79,14 @@ public final class TaskQueue {
             Callback<ByteSlice> callback,
             int failures) {}
 
-    private record Ended(Worker worker, Pending task, TaskReply reply) {}
+    private record Placed(Pending task, long sinceNanos) {}
+
+    private record Ended(Worker worker, long id, Pending task, TaskReply reply) {}
 
     private static final class Worker {
         private final NodeId node;
-        private final Deque<Pending> waiting = new ArrayDeque<>();
+        private final Deque<Placed> waiting = new ArrayDeque<>();
+        private final List<Long> received = new ArrayList<>();
         private volatile int width;
         private int running;
         private @Nullable Long lostNanos;
@@ -100,14 +109,17 @@ public final class TaskQueue {
     /// @param input asked when an attempt starts
     public <I, O> void submit(
             TaskType<I, O> type, Supplier<NodeId> place, Supplier<I> input, Callback<O> callback) {
-        enqueue(
-                new Pending(
-                        type.name(),
-                        place,
-                        () -> Codecs.encode(type.inputs(), input.get()),
-                        (node, output) ->
-                                callback.done(node, Codecs.decode(type.outputs(), output)),
-                        0));
+        enqueue(pending(type, place, input, callback), false);
+    }
+
+    private static <I, O> Pending pending(
+            TaskType<I, O> type, Supplier<NodeId> place, Supplier<I> input, Callback<O> callback) {
+        return new Pending(
+                type.name(),
+                place,
+                () -> Codecs.encode(type.inputs(), input.get()),
+                (node, output) -> callback.done(node, Codecs.decode(type.outputs(), output)),
+                0);
     }
 
     /// Adds a task for each region of a range, on that region's leader. Regions may split and move before it runs.
@@ -116,6 +128,16 @@ public final class TaskQueue {
             KeyRange range,
             Function<KeyRange, I> input,
             RangeCallback<O> callback) {
+        enqueueRange(type, range, input, callback, false);
+    }
+
+    /// The rest of a started region goes first, which keeps the finished ranges of a [Checkpoint] few.
+    private <I, O> void enqueueRange(
+            TaskType<I, O> type,
+            KeyRange range,
+            Function<KeyRange, I> input,
+            RangeCallback<O> callback,
+            boolean isFirst) {
         if (range.isEmpty()) {
             return;
         }
@@ -130,16 +152,23 @@ public final class TaskQueue {
         }
         parts.add(new KeyRange(start, range.end()));
         for (KeyRange part : parts) {
-            submit(
-                    type,
-                    () -> leaderOf(part),
-                    () -> input.apply(part),
-                    (node, output) -> {
-                        ByteSlice next = callback.done(node, part, output);
-                        if (next != null) {
-                            submitRange(type, new KeyRange(next, part.end()), input, callback);
-                        }
-                    });
+            Pending task =
+                    pending(
+                            type,
+                            () -> leaderOf(part),
+                            () -> input.apply(part),
+                            (node, output) -> {
+                                ByteSlice next = callback.done(node, part, output);
+                                if (next != null) {
+                                    enqueueRange(
+                                            type,
+                                            new KeyRange(next, part.end()),
+                                            input,
+                                            callback,
+                                            true);
+                                }
+                            });
+            enqueue(task, isFirst);
         }
     }
 
@@ -158,14 +187,21 @@ public final class TaskQueue {
     /// Runs the submitted tasks, and those that their callbacks submit. Throws the first error of a task that another
     /// attempt would not mend; the job must then end.
     public void awaitAll() {
-        List<Ended> batch = new ArrayList<>();
-        for (dispatch(); running > 0; dispatch()) {
-            // A cancel ends the polls, which then post here.
-            ended.drain(env, batch, Integer.MAX_VALUE, SILENCE_NANOS);
+        while (advance(SILENCE_NANOS)) {
             Cancellation.check();
-            batch.forEach(this::finish);
-            batch.clear();
         }
+    }
+
+    /// One round of [#awaitAll], which waits at most so long for the end of a task. Returns whether tasks remain.
+    public boolean advance(long waitNanos) {
+        dispatch();
+        List<Ended> batch = new ArrayList<>();
+        // A cancel ends the polls, which then post here.
+        ended.drain(env, batch, Integer.MAX_VALUE, running == 0 ? 0 : waitNanos);
+        Cancellation.check();
+        batch.forEach(this::finish);
+        dispatch();
+        return running > 0;
     }
 
     /// The nodes that may hold tasks or resources of the job.
@@ -178,13 +214,18 @@ public final class TaskQueue {
         return busyNodes;
     }
 
-    private void enqueue(Pending task) {
+    private void enqueue(Pending task, boolean isFirst) {
         NodeId wanted = ClusterFeature.JOBS.isActive(env) ? task.place().get() : env.node();
-        workers.computeIfAbsent(
+        Worker worker =
+                workers.computeIfAbsent(
                         isLost(wanted) ? env.node() : wanted,
-                        node -> new Worker(node, host.width()))
-                .waiting
-                .add(task);
+                        node -> new Worker(node, host.width()));
+        Placed placed = new Placed(task, env.clock().nanos());
+        if (isFirst) {
+            worker.waiting.addFirst(placed);
+        } else {
+            worker.waiting.addLast(placed);
+        }
     }
 
     private boolean isLost(NodeId node) {
@@ -194,12 +235,30 @@ public final class TaskQueue {
                 && env.clock().nanos() - worker.lostNanos < AVOID_NANOS;
     }
 
+    private void placeAgain(Worker worker) {
+        List<Placed> moved = List.copyOf(worker.waiting);
+        worker.waiting.clear();
+        moved.forEach(each -> enqueue(each.task(), false));
+    }
+
     private void dispatch() {
+        for (Worker worker : List.copyOf(workers.values())) {
+            Placed next = worker.waiting.peekFirst();
+            if (next != null && env.clock().nanos() - next.sinceNanos() > PLACEMENT_NANOS) {
+                placeAgain(worker);
+            }
+        }
         for (Worker worker : workers.values()) {
             while (worker.running < worker.width && !worker.waiting.isEmpty()) {
-                Pending task = worker.waiting.removeFirst();
+                Pending task = worker.waiting.removeFirst().task();
                 TaskRequest.Start start =
-                        new TaskRequest.Start(job, ++started, task.type(), task.input().get());
+                        new TaskRequest.Start(
+                                job,
+                                ++started,
+                                task.type(),
+                                task.input().get(),
+                                List.copyOf(worker.received));
+                worker.received.clear();
                 worker.running++;
                 running++;
                 env.tasks()
@@ -223,28 +282,33 @@ public final class TaskQueue {
             }
             reply = poll(worker, start);
         } finally {
-            ended.post(new Ended(worker, task, reply));
+            ended.post(new Ended(worker, start.task(), task, reply));
         }
     }
 
     private TaskReply poll(Worker worker, TaskRequest.Start start) {
         TaskRequest request = start;
+        int refusals = 0;
         long heardNanos = env.clock().nanos();
         while (!Cancellation.isWanted() && env.clock().nanos() - heardNanos < SILENCE_NANOS) {
             switch (host.call(worker.node, request)) {
                 case CallResult.Answered<TaskReply>(TaskReply.Running(int width)) -> {
                     worker.width = width;
                     heardNanos = env.clock().nanos();
+                    refusals = 0;
+                    request = new TaskRequest.Poll(job, start.task());
                 }
                 case CallResult.Answered<TaskReply>(TaskReply reply) -> {
                     return reply;
                 }
                 case CallResult.NotSent<TaskReply> _ -> {
-                    return new TaskReply.Unknown();
+                    if (++refusals == REFUSALS_MAX) {
+                        return new TaskReply.Unknown();
+                    }
+                    Cancellation.sleep(env, RETRY_NANOS);
                 }
                 case CallResult.NoAnswer<TaskReply> _ -> Cancellation.sleep(env, RETRY_NANOS);
             }
-            request = new TaskRequest.Poll(job, start.task());
         }
         return new TaskReply.Unknown();
     }
@@ -255,6 +319,7 @@ public final class TaskQueue {
         worker.running--;
         running--;
         if (end.reply() instanceof TaskReply.Done(int width, ByteSlice output)) {
+            worker.received.add(end.id());
             worker.width = width;
             task.callback().done(worker.node, output);
             return;
@@ -273,15 +338,14 @@ public final class TaskQueue {
         }
         env.metrics().counter("quorate_sql_job_task_retries_total").increment();
         worker.lostNanos = env.clock().nanos();
-        List<Pending> moved = List.copyOf(worker.waiting);
-        worker.waiting.clear();
+        placeAgain(worker);
         enqueue(
                 new Pending(
                         task.type(),
                         task.place(),
                         task.input(),
                         task.callback(),
-                        task.failures() + 1));
-        moved.forEach(this::enqueue);
+                        task.failures() + 1),
+                true);
     }
 }

@@ -3,9 +3,10 @@ package io.quorate.sql.ddl.statistics;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Tasks;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
@@ -16,24 +17,27 @@ import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.internal.job.JobSource;
+import io.quorate.sql.internal.job.JobSpec;
+import io.quorate.sql.internal.job.Jobs;
 import io.quorate.txn.internal.InternalTransaction;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the statistics of tables: ANALYZE makes them anew, and so does this node by itself where its
+/// Keeps the statistics of tables: ANALYZE makes them anew, and so does a scheduled job where
 /// sessions changed many rows since. They are part of the schema, so a new version of it brings them to all
 /// nodes, and ends the plans that were made with very different ones; the table's own version stays, and nobody who
 /// writes to it need wait.
-public final class StatisticsKeeper {
+public final class StatisticsKeeper implements JobSource {
     private static final Logger log = LoggerFactory.getLogger(StatisticsKeeper.class);
-    private static final long LOOK_NANOS = 60_000_000_000L;
+    private static final Duration INTERVAL = Duration.ofSeconds(45);
     private static final long LOOK_MILLIS = 60_000;
 
     /// A table is worth another look when so many rows changed, and this share of them.
@@ -41,7 +45,7 @@ public final class StatisticsKeeper {
 
     private static final double CHANGED_SHARE = 0.1;
 
-    /// ANALYZE reads every row, so a large table rests for a millisecond per row, up to this long.
+    /// A large table rests for a millisecond per row, up to this long.
     private static final long REST_MILLIS_MAX = 1_800_000;
 
     /// Once this share of the rows has changed, a table rests no longer than a small one.
@@ -50,32 +54,39 @@ public final class StatisticsKeeper {
     private final Env env;
     private final SchemaManager schemas;
     private final IndexExpressions expressions;
-    private final Map<Long, LongAdder> changed = new ConcurrentHashMap<>();
-    private final Cancellation stopping = new Cancellation();
-    private Tasks.@Nullable Task task;
+    private final Jobs jobs;
+    private final TableSampler sampler;
+    private final Supplier<List<NodeId>> nodes;
+    private final BooleanSupplier isLockHost;
+    private final ChangeCounts changes;
 
-    public StatisticsKeeper(Env env, SchemaManager schemas, IndexExpressions expressions) {
-        this.env = env;
+    /// @param isLockHost true on the one node that sums the changes of all
+    public StatisticsKeeper(
+            Jobs jobs,
+            TableSampler sampler,
+            Supplier<List<NodeId>> nodes,
+            BooleanSupplier isLockHost,
+            SchemaManager schemas,
+            IndexExpressions expressions) {
+        this.env = schemas.env();
+        this.jobs = jobs;
+        this.sampler = sampler;
+        this.nodes = nodes;
+        this.isLockHost = isLockHost;
         this.schemas = schemas;
         this.expressions = expressions;
+        changes = new ChangeCounts(env, schemas.leases());
     }
 
     public void start() {
-        task = env.tasks().start("table-statistics", () -> stopping.run(env, this::run));
-    }
-
-    /// Ends the loop, and what it is reading.
-    public void stop() {
-        stopping.cancel("the node stops");
-        if (task != null) {
-            task.join();
-        }
+        changes.start();
+        jobs.schedule(this);
     }
 
     /// A statement changed so many rows of a table.
     public void changed(long table, long rows) {
         if (rows > 0) {
-            changed.computeIfAbsent(table, _ -> new LongAdder()).add(rows);
+            changes.add(table, rows);
         }
     }
 
@@ -83,13 +94,14 @@ public final class StatisticsKeeper {
     ///
     /// @param columnIds those to look at; empty for all
     /// @param reader sees the rows; null for what is committed
+    /// @param role starts the job; 0 for the cluster
     public void analyze(
             TableDescriptor table,
             Set<Integer> columnIds,
             @Nullable InternalTransaction reader,
-            SchemaPublisher publisher) {
-        changed.remove(table.oid());
-        TableStatistics found = reader == null ? lookAt(table) : lookAt(table, reader);
+            SchemaPublisher publisher,
+            long role) {
+        TableStatistics found = reader == null ? lookAt(table, role) : lookAt(table, reader, role);
         publisher.publish(change -> {
             TableDescriptor now = change.working().table(table.oid());
             if (now != null
@@ -104,20 +116,38 @@ public final class StatisticsKeeper {
         });
     }
 
-    private TableStatistics lookAt(TableDescriptor table) {
+    private TableStatistics lookAt(TableDescriptor table, long role) {
         InternalTransaction transaction = schemas.begin(true);
         try {
             transaction.beginStatement();
-            return lookAt(table, transaction);
+            return lookAt(table, transaction, role);
         } finally {
             transaction.rollback();
         }
     }
 
-    private TableStatistics lookAt(TableDescriptor table, InternalTransaction reader) {
+    private TableStatistics lookAt(TableDescriptor table, InternalTransaction reader, long role) {
         Catalog catalog = schemas.catalog();
         Schema schema = catalog.schema(catalog.databaseOfTable(table.oid(), Catalog.SHARED));
-        return TableAnalysis.of(env, table, () -> hiddenColumns(table, schema), reader);
+        return runJob(table, schema, reader, role);
+    }
+
+    private TableStatistics runJob(
+            TableDescriptor table, Schema schema, InternalTransaction reader, long role) {
+        return jobs.run(
+                new JobSpec(
+                        JobSpec.Kind.ANALYZE,
+                        table.schema() + "." + table.name(),
+                        schema.databaseOid(),
+                        role),
+                job ->
+                        TableAnalysis.of(
+                                env,
+                                table,
+                                () -> hiddenColumns(table, schema),
+                                sampler,
+                                job,
+                                reader));
     }
 
     private List<Assignment> hiddenColumns(TableDescriptor table, Schema schema) {
@@ -136,13 +166,8 @@ public final class StatisticsKeeper {
 
     /// The same for a temporary table, or one that the transaction has changed.
     public void analyzeWithin(
-            TableDescriptor table, Set<Integer> columnIds, SchemaTransaction change) {
-        TableStatistics found =
-                TableAnalysis.of(
-                        env,
-                        table,
-                        () -> hiddenColumns(table, change.known()),
-                        change.transaction());
+            TableDescriptor table, Set<Integer> columnIds, SchemaTransaction change, long role) {
+        TableStatistics found = runJob(table, change.known(), change.transaction(), role);
         TableStatistics statistics = merged(table, found, columnIds);
         change.put(
                 change.temporary().has(table)
@@ -183,29 +208,29 @@ public final class StatisticsKeeper {
         return new TableStatistics(found.rows(), found.madeMillis(), columns, found.terms());
     }
 
-    private void run() {
-        while (true) {
-            // Nodes that started together would otherwise all analyze the same table at once.
-            Cancellation.sleep(env, (long) (LOOK_NANOS * (1 - env.random().nextDouble() / 2)));
-            if (stopping.isCancelled()) {
-                return;
-            }
-            env.tasks().attempt("table-statistics", this::analyzeDueTables);
-        }
+    @Override
+    public Duration interval() {
+        return INTERVAL;
     }
 
-    private void analyzeDueTables() {
-        Catalog schema = schemas.catalog();
-        changed.keySet().removeIf(oid -> schema.table(oid) == null);
-        for (Map.Entry<Long, LongAdder> each : Map.copyOf(changed).entrySet()) {
-            TableDescriptor table = schema.table(each.getKey());
-            if (table != null && isDue(table, each.getValue().sum())) {
-                env.tasks().attempt("analyze-table", () -> analyzeQuietly(table));
-            }
+    /// During a rolling upgrade each node goes by its own counts.
+    @Override
+    public List<Due> due() {
+        Catalog catalog = schemas.leases().current();
+        boolean isShared = ClusterFeature.JOBS.isActive(env);
+        List<Due> due = new ArrayList<>();
+        if (catalog != null && (!isShared || isLockHost.getAsBoolean())) {
+            changes.sum(isShared ? nodes.get() : List.of(env.node()), catalog)
+                    .forEach((oid, rows) -> {
+                        TableDescriptor table = catalog.table(oid);
+                        if (table != null && isDue(table, rows)) {
+                            due.add(new Due("analyze " + oid, () -> analyzeIfUnchanged(table)));
+                        }
+                    });
         }
+        return due;
     }
 
-    /// Nodes count the changes of their own sessions only, so another one may have been first.
     private boolean isDue(TableDescriptor table, long changes) {
         TableStatistics known = table.statistics();
         return known == null
@@ -222,11 +247,16 @@ public final class StatisticsKeeper {
         return changes >= CHANGED_MIN + CHANGED_SHARE * rows && ageMillis > restMillis;
     }
 
-    private void analyzeQuietly(TableDescriptor table) {
+    private void analyzeIfUnchanged(TableDescriptor due) {
+        TableDescriptor table = schemas.catalog().table(due.oid());
+        if (table == null
+                || ChangeCounts.analyzedMillis(table) != ChangeCounts.analyzedMillis(due)) {
+            return;
+        }
         try {
-            schemas.inBackground(publisher -> analyze(table, Set.of(), null, publisher));
+            schemas.inBackground(publisher -> analyze(table, Set.of(), null, publisher, 0));
         } catch (QuorateException e) {
-            log.info("table is analysed later table={} why={}", table.name(), e.message());
+            log.info("table is analyzed later table={} why={}", table.name(), e.message());
         } catch (RuntimeException | InvariantBroken failure) {
             InternalErrors.rethrowIfFatal(failure);
             log.error("automatic ANALYZE failed table={}", table.name(), failure);

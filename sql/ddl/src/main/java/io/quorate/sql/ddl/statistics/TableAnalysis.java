@@ -4,8 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -16,9 +14,7 @@ import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.ColumnStatistics.Common;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.TermStatistics;
-import io.quorate.sql.exec.coprocessor.FragmentCodec;
-import io.quorate.sql.exec.coprocessor.SampleRun;
-import io.quorate.sql.exec.coprocessor.SampledRows;
+import io.quorate.sql.internal.job.Job;
 import io.quorate.sql.inverted.OperatorClass;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.Pushdown;
@@ -32,10 +28,6 @@ import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.ValueEncoding;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.Transaction.Piece;
-import io.quorate.txn.api.Transaction.Program;
-import io.quorate.txn.api.Transaction.ProgramCursor;
-import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -47,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out what the planner wants to know of a table.
 ///
-/// The regions look at every row: they count them, and put every value into a sketch that tells, within a few per
+/// The regions count the rows that [TableSampler] reads, and put every value into a sketch that tells, within a few per
 /// cent, how many different ones there are. Which of them are common, and how the others are spread, is read off a
 /// sample of the rows.
 final class TableAnalysis {
-    private static final int SAMPLE_ROWS = 30_000;
+
     private static final int COMMON_MAX = 20;
 
     /// A value is common if so many times as many rows have it as average.
@@ -62,24 +54,24 @@ final class TableAnalysis {
     /// Longer values stand in no statistics.
     private static final int VALUE_BYTES_MAX = 1_024;
 
-    /// Sampled together where regions do not.
-    private static final int PAGE_ROWS = 32_768;
-
     /// The terms of longer values are not counted.
     private static final int DOCUMENT_BYTES_MAX = 256 << 10;
-
-    private static final int ROWS_PER_CHECK = 1_024;
 
     private final Env env;
     private final TableDescriptor table;
     private final List<ColumnDescriptor> columns;
     private final Fragment fragment;
-    private final long seed;
-    private final SampledRows sampled;
+
+    private final TableSample sampled;
     private final ByteWriter bytes = new ByteWriter(64);
     private List<@Nullable Object[]> sample = List.of();
 
-    private TableAnalysis(Env env, TableDescriptor table) {
+    private TableAnalysis(
+            Env env,
+            TableDescriptor table,
+            TableSampler sampler,
+            Job job,
+            Transaction transaction) {
         this.env = env;
         this.table = table;
         this.columns = table.visibleColumns();
@@ -97,14 +89,14 @@ final class TableAnalysis {
                 rows.keyTypes(keyColumns).stream()
                         .map(type -> type.kind() == TypeKind.ENUM ? SqlType.INT8 : type)
                         .toList();
-        seed = env.random().nextLong();
+        long seed = env.random().nextLong();
         fragment =
                 new Fragment(
                         keyTypes,
                         sources,
                         List.of(),
                         new Fragment.Output.Sample(seed, Long.MAX_VALUE));
-        sampled = new SampledRows(fragment, SAMPLE_ROWS);
+        sampled = sampler.sample(job, fragment, Keys.ofIndex(table, table.primary()), transaction);
     }
 
     /// With a type that regions know in the place of one of a user's: labels of enums are numbers, and all other
@@ -133,72 +125,23 @@ final class TableAnalysis {
             Env env,
             TableDescriptor table,
             Supplier<List<Assignment>> hidden,
-            InternalTransaction transaction) {
-        TableAnalysis analysis = new TableAnalysis(env, table);
-        analysis.read(transaction);
+            TableSampler sampler,
+            Job job,
+            Transaction transaction) {
+        TableAnalysis analysis = new TableAnalysis(env, table, sampler, job, transaction);
+        job.report("computing statistics", job.progress().done(), job.progress().total());
         return analysis.result(hidden);
     }
 
-    private void read(InternalTransaction transaction) {
-        KeyRange range = Keys.ofIndex(table, table.primary());
-        ProgramCursor pieces =
-                fragment.keyTypes().stream().allMatch(Pushdown::isPortable)
-                        ? transaction.run(
-                                List.of(range), new Program(FragmentCodec.write(fragment), true))
-                        : null;
-        if (pieces == null) {
-            readHere(range, transaction);
-            return;
-        }
-        try (pieces) {
-            for (Piece piece = pieces.next(); piece != null; piece = pieces.next()) {
-                Cancellation.check();
-                if (!sampled.add(piece.result())) {
-                    readHere(piece.range(), transaction);
-                }
-                pieces.continueWith(FragmentCodec.write(narrowed()));
-            }
-        }
-    }
-
-    /// Asks only for the rows that can still get into the sample.
-    private Fragment narrowed() {
-        return new Fragment(
-                fragment.keyTypes(),
-                fragment.columns(),
-                List.of(),
-                new Fragment.Output.Sample(seed, sampled.lotEnd()));
-    }
-
-    /// Rows that the regions do not know, or know no program for.
-    private void readHere(KeyRange range, InternalTransaction transaction) {
-        SampleRun run = new SampleRun(fragment);
-        long rows = 0;
-        try (Transaction.RowCursor cursor = transaction.scan(range, false, PAGE_ROWS)) {
-            for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
-                run.take(row.key(), row.value());
-                rows++;
-                if (rows % ROWS_PER_CHECK == 0) {
-                    Cancellation.check();
-                }
-                if (rows % PAGE_ROWS == 0) {
-                    sampled.add(run.result());
-                    run = new SampleRun(narrowed());
-                }
-            }
-        }
-        sampled.add(run.result());
-    }
-
     private TableStatistics result(Supplier<List<Assignment>> hidden) {
-        sample = sampled.rows();
+        sample = sampled.read().rows();
         List<ColumnStatistics> found = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
             Cancellation.check();
             found.add(column(i));
         }
         return new TableStatistics(
-                sampled.rowsRead(), env.clock().wallMillis(), found, terms(hidden));
+                sampled.tableRows(), env.clock().wallMillis(), found, terms(hidden));
     }
 
     private List<TermStatistics> terms(Supplier<List<Assignment>> hidden) {
@@ -249,7 +192,7 @@ final class TableAnalysis {
                 terms.add(row);
             }
         }
-        return terms.result((double) sampled.rowsRead());
+        return terms.result((double) sampled.tableRows());
     }
 
     /// Some columns of a sampled row; null if one is too long.
@@ -299,7 +242,7 @@ final class TableAnalysis {
             return Datums.compare(type, left, right);
         });
         List<Run> runs = runs(type, values);
-        boolean isWhole = sampled.rowsRead() == sample.size() && values.size() == present;
+        boolean isWhole = sampled.tableRows() == sample.size() && values.size() == present;
         double distinct = isWhole ? runs.size() : Math.max(1, sampled.distinct(position));
         List<Run> common = common(runs, present);
         List<Common> shares = new ArrayList<>();

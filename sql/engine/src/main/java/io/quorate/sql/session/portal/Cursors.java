@@ -264,6 +264,7 @@ public final class Cursors implements PortalOwner, TransactionListener {
                 || utility instanceof UtilityStatement.CloseCursor
                 || utility instanceof UtilityStatement.Deallocate
                 || utility instanceof SessionStatement.ShowNodes
+                || utility instanceof SessionStatement.ShowJobs
                 || utility instanceof SessionStatement.Show;
     }
 

@@ -211,6 +211,7 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.CheckReplicas _ -> MaintenanceStatements.CHECK_COLUMNS;
             case SessionStatement.Show show -> settings.showColumns(show.name());
             case SessionStatement.ShowNodes _ -> NodeStatements.COLUMNS;
+            case SessionStatement.ShowJobs _ -> JobStatements.COLUMNS;
             case UtilityStatement.Explain explain ->
                     List.of(OutputColumn.computed("QUERY PLAN", Explanations.typeOf(explain)));
             case UtilityStatement.Execute execute ->
@@ -327,6 +328,12 @@ public final class StatementDispatcher implements ClientStatements {
                     done(new MaintenanceStatements(services, session).compact(compact));
             case SessionStatement.ShowRegions show -> showRegions(show.table());
             case SessionStatement.ShowNodes _ -> nodes.show();
+            case SessionStatement.ShowJobs _ ->
+                    JobStatements.show(services.jobs().registry(), session.principal());
+            case SessionStatement.CancelJob cancel ->
+                    done(
+                            JobStatements.cancel(
+                                    services.jobs().registry(), session.principal(), cancel.job()));
             case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));
             case UtilityStatement.DrainNode drain -> done(nodes.drain(drain));
             case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");

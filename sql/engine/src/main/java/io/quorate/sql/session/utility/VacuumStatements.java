@@ -112,13 +112,15 @@ final class VacuumStatements {
         }
         if (Schema.isTemporary(table.schema()) || active.hasChanged(table)) {
             runner.changeSchema(() -> {
-                statistics.analyzeWithin(table, columnIds, starter.changes());
+                statistics.analyzeWithin(
+                        table, columnIds, starter.changes(), session.principal().sessionUser());
                 return table;
             });
         } else {
             InternalTransaction reader =
                     active.hasSnapshot() ? starter.forStatement(session.schema()) : null;
-            statistics.analyze(table, columnIds, reader, publisher);
+            statistics.analyze(
+                    table, columnIds, reader, publisher, session.principal().sessionUser());
         }
     }
 

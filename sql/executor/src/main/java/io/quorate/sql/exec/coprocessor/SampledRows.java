@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.coprocessor;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
@@ -16,16 +17,17 @@ import org.jspecify.annotations.Nullable;
 /// What [SampleRun]s made of the pages of a table, put together.
 public final class SampledRows {
     /// Of wide rows the sample has fewer.
-    private static final long BYTES_MAX = 32L << 20;
+    public static final long BYTES_MAX = 32L << 20;
 
     private final int rowsMax;
+    private final long bytesMax;
     private final List<SqlType> types;
     private final HllUnion[] unions;
     private final PriorityQueue<Sampled> sample =
             new PriorityQueue<>(Comparator.comparingLong(Sampled::lot).reversed());
 
     /// Lots from here on are in the sample of some pages only.
-    private long lotEnd = Long.MAX_VALUE;
+    private long lotEnd;
 
     private long rowsRead;
 
@@ -34,7 +36,9 @@ public final class SampledRows {
     private record Sampled(long lot, @Nullable Object[] values, long bytes) {}
 
     /// @param rowsMax of the sample
-    public SampledRows(Fragment fragment, int rowsMax) {
+    public SampledRows(Fragment fragment, int rowsMax, long bytesMax) {
+        this.bytesMax = bytesMax;
+        lotEnd = ((Fragment.Output.Sample) fragment.output()).lotEnd();
         this.rowsMax = rowsMax;
         types = fragment.givenTypes();
         unions = new HllUnion[fragment.columns().size()];
@@ -78,11 +82,31 @@ public final class SampledRows {
         long bytes = ValueSize.ofRow(values);
         sample.add(new Sampled(lot, values, bytes));
         sampleBytes += bytes;
-        while (sample.size() > rowsMax || sampleBytes > BYTES_MAX && sample.size() > 1) {
+        while (sample.size() > rowsMax || sampleBytes > bytesMax && sample.size() > 1) {
             Sampled dropped = sample.remove();
             lotEnd = Math.min(lotEnd, dropped.lot());
             sampleBytes -= dropped.bytes();
         }
+    }
+
+    /// All pages so far as the result of one, for the [#add] of another instance.
+    public ByteSlice toResult() {
+        Column[] columns =
+                types.stream().map(type -> new Column(type, sample.size())).toArray(Column[]::new);
+        int row = 0;
+        for (Sampled each : sample) {
+            columns[0].setNumber(row, each.lot());
+            for (int i = 1; i < columns.length; i++) {
+                columns[i].set(row, each.values()[i - 1]);
+            }
+            row++;
+        }
+        ByteWriter out = FragmentResult.begin(rowsRead, columns, sample.size());
+        out.putLong(lotEnd);
+        for (HllUnion union : unions) {
+            out.putBytes(ByteSlice.wrap(union.getResult().toCompactByteArray()));
+        }
+        return out.toSlice();
     }
 
     /// Later pages need not keep rows with this lot or a larger one.

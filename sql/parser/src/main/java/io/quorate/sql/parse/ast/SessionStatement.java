@@ -34,6 +34,12 @@ public sealed interface SessionStatement extends Statement {
     /// `SHOW NODES`: Quorate's own.
     record ShowNodes(int position) implements SessionStatement {}
 
+    /// `SHOW JOBS`: Quorate's own.
+    record ShowJobs(int position) implements SessionStatement {}
+
+    /// `CANCEL JOB id`: Quorate's own.
+    record CancelJob(int job, int position) implements SessionStatement {}
+
     /// @param name `all` for SHOW ALL
     record Show(String name, int position) implements SessionStatement {}
 

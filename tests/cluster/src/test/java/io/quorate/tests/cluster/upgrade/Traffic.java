@@ -56,6 +56,9 @@ final class Traffic {
         onEachNode("sequences", Traffic::sequences);
         onEachNode("notifications", Traffic::notifications);
         onEachNode("monitoring", Traffic::monitoring);
+        if (ClusterFeature.JOBS.isActiveAt(clusterVersion)) {
+            onEachNode("jobs", Traffic::jobs);
+        }
         onEachNode("bulk writes", this::bulkWrites);
         onEachNode("roles and databases", this::rolesAndDatabases);
         onEachNode("definitions", this::definitions);
@@ -218,6 +221,18 @@ final class Traffic {
                 "SELECT pg_total_relation_size('account')",
                 "ANALYZE account");
         assertThat(a.value("SELECT pg_terminate_backend(%d)".formatted(other))).isEqualTo("t");
+    }
+
+    /// The other steps run index builds and ANALYZE in every mix of releases.
+    private static void jobs(Client a, Client b) throws SQLException {
+        a.run("ANALYZE account");
+        assertThat(b.column("SHOW JOBS", "description")).contains("public.account");
+        expect(
+                b.sqlState(
+                        "CANCEL JOB "
+                                + a.value(
+                                        "SELECT id FROM quorate_internal.jobs WHERE status = 'succeeded' LIMIT 1")),
+                "55000");
     }
 
     /// Enough rows for a two-phase commit and an automatic split.

@@ -82,6 +82,19 @@ final class BackgroundUpgradeTest {
     }
 
     @Test
+    void cancelJobStopsAConversionForAWhile() {
+        Connection client = upgraded(TABLE);
+        client.run(SLOW_INDEX + "; UPDATE pace SET seconds = 5");
+        String conversions = " FROM quorate_internal.jobs WHERE kind = 'conversion'";
+        await(() -> !client.query(CONVERTERS).isEmpty());
+        client.run("CANCEL JOB " + client.query("SELECT id" + conversions));
+        scenario.world.runFor(Duration.ofSeconds(30));
+        assertThat(client.query("SELECT description, status" + conversions))
+                .isEqualTo("partitions of public.p|canceled");
+        assertThat(isConverted(client)).isFalse();
+    }
+
+    @Test
     void waitsForAnOldTransactionWithoutALockAndReportsThatOnce() {
         Connection client = upgraded(TABLE);
         Connection old = scenario.connect(1);

@@ -73,6 +73,14 @@ public final class Scenario implements AutoCloseable {
                 node.env(), world.call(node.env(), () -> engines.converse(node, database)));
     }
 
+    public Cluster cluster() {
+        return cluster;
+    }
+
+    public QuorateSql engine(int node) {
+        return engines.of(new NodeId(node));
+    }
+
     public SimMachine machine(int node) {
         return world.machine(new NodeId(node));
     }

@@ -1,0 +1,38 @@
+import {get} from './api.js';
+import {h} from './dom.js';
+import {badge, card, duration, empty, meter, nodeName, table} from './parts.js';
+
+const TONES = {running: 'good', canceling: 'warn', succeeded: 'good', failed: 'bad', canceled: 'muted'};
+const time = new Intl.DateTimeFormat(undefined, {dateStyle: 'medium', timeStyle: 'medium'});
+const isRunning = job => job.status === 'running' || job.status === 'canceling';
+
+const COLUMNS = [
+  {title: 'Job', cell: job => job.id},
+  {title: 'Kind', cell: job => job.kind},
+  {title: 'Description', kind: 'wrap', cell: job => h('span', job.description)},
+  {title: 'Database', cell: job => job.database},
+  {title: 'User', cell: job => job.user},
+  {title: 'Coordinator', cell: job => nodeName(job.coordinator)},
+  {title: 'Status', cell: job => badge(TONES[job.status], job.status)},
+  {title: 'Duration', kind: 'number', cell: job => duration(job.seconds)},
+];
+
+function render(jobs) {
+  const running = jobs.filter(isRunning);
+  const ended = jobs.filter(job => !isRunning(job));
+  return [
+    card('Running jobs', running.length > 0 && ['To stop one, run ', h('code', 'CANCEL JOB id')],
+      running.length === 0 ? empty('No job is running.') : table([
+        ...COLUMNS,
+        {title: 'Progress', kind: 'number', cell: ({percent}) => percent != null && [`${percent} %`, meter(percent / 100)]},
+        {title: 'Time left', kind: 'number', cell: job => duration(job.secondsLeft)},
+      ], running, job => job.phase && h('span.note', job.phase, job.nodes && ` on nodes ${job.nodes}`))),
+    card('Recent jobs', 'From the nodes that answer, since their start',
+      ended.length === 0 ? empty('No job has ended yet.') : table([
+        ...COLUMNS,
+        {title: 'Ended', cell: job => job.ended && time.format(1000 * job.ended)},
+      ], ended, job => job.error && h('code', job.error))),
+  ];
+}
+
+export default {title: 'Jobs', load: () => get('jobs'), render};
