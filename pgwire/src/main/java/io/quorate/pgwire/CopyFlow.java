@@ -1,5 +1,6 @@
 package io.quorate.pgwire;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -12,6 +13,9 @@ import io.quorate.sql.api.CopyOutSource;
 final class CopyFlow {
     /// With the row that exceeds it, the buffer usually still fits one write of 64 KiB.
     private static final int FLUSH_BYTES = 56 * 1024;
+
+    private static final int SMALL_BYTES_MAX = 2 << 10;
+    private static final int JOINED_BYTES_MAX = 16 << 10;
 
     private final ConnectionIo io;
     private final ReplyWriter reply;
@@ -34,7 +38,7 @@ final class CopyFlow {
         while (true) {
             FrontendMessage message = io.next();
             switch (message) {
-                case FrontendMessage.CopyData data -> sink.data(data.data());
+                case FrontendMessage.CopyData data -> sink.data(joined(data.data()));
                 case FrontendMessage.CopyDone _ -> {
                     return sink.finish();
                 }
@@ -62,6 +66,21 @@ final class CopyFlow {
                 }
             }
         }
+    }
+
+    /// Appends the small pieces that have arrived behind one. Many clients send a message for each row.
+    private ByteSlice joined(ByteSlice first) {
+        if (first.length() > SMALL_BYTES_MAX || !(io.peek() instanceof FrontendMessage.CopyData)) {
+            return first;
+        }
+        ByteWriter all = new ByteWriter(JOINED_BYTES_MAX);
+        all.putRaw(first);
+        while (io.peek() instanceof FrontendMessage.CopyData next
+                && next.data().length() <= JOINED_BYTES_MAX - all.length()) {
+            all.putRaw(next.data());
+            io.next();
+        }
+        return ByteSlice.wrap(all.backingArray(), 0, all.length());
     }
 
     /// Sends all rows and returns the command tag.

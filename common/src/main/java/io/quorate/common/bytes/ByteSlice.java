@@ -112,6 +112,11 @@ public final class ByteSlice implements Comparable<ByteSlice> {
         System.arraycopy(array, offset, target, targetOffset, length);
     }
 
+    /// Appends the bytes to a buffer, and returns that.
+    public ByteBuffer copyTo(ByteBuffer target) {
+        return target.put(array, offset, length);
+    }
+
     public byte[] toByteArray() {
         return Arrays.copyOfRange(array, offset, offset + length);
     }

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class RecordEncoder {
     private static final int BUFFER_BYTES_AT_FIRST = 64 << 10;
 
-    /// An unusually large record's buffer is given back afterwards.
-    private static final int BUFFER_BYTES_KEPT = 4 << 20;
+    /// An unusually large record's buffer is given back afterwards. The pages of a load must fit: a dropped buffer stays
+    /// allocated until the next garbage collection.
+    private static final int BUFFER_BYTES_KEPT = 16 << 20;
 
     private static final int VAR_LONG_BYTES_MAX = 10;
 
@@ -193,7 +194,9 @@ final class RecordEncoder {
         if (buffer.remaining() < count) {
             int needed = Math.addExact(buffer.position(), count);
             int capacity =
-                    (int) Math.min(Integer.MAX_VALUE, Math.max(needed, 2L * buffer.capacity()));
+                    needed <= BUFFER_BYTES_KEPT
+                            ? 2 * Integer.highestOneBit(needed - 1)
+                            : (int) Math.min(Integer.MAX_VALUE, needed * 5L / 4);
             buffer = ByteBuffer.allocateDirect(capacity).put(buffer.flip());
         }
     }

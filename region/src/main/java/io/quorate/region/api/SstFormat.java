@@ -24,7 +24,7 @@ public interface SstFormat {
 
     /// Builds one file. For one thread.
     interface Writer extends AutoCloseable {
-        /// Keys ascend strictly.
+        /// Keys ascend strictly. The value is valid only during the call.
         void put(ByteSlice key, ByteSlice value);
 
         /// As [#put], for a key that the file removes.

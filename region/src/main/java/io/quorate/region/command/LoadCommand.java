@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyError;
@@ -126,6 +127,7 @@ public final class LoadCommand implements WriteCommand {
         private final @Nullable SstFormat format;
         private final boolean isForSection;
         private final EngineBatch batch = new EngineBatch();
+        private final ByteWriter entryBuffer = new ByteWriter();
         private SstFormat.@Nullable Writer values;
         private SstFormat.@Nullable Writer records;
         private long bytes;
@@ -151,12 +153,12 @@ public final class LoadCommand implements WriteCommand {
             }
             if (!value.equals(lastValue)) {
                 lastValue = value;
+                WriteRecord record =
+                        new WriteRecord(WriteRecord.Kind.PUT, start, false, isShort ? value : null);
                 lastRecord =
-                        new WriteRecord(WriteRecord.Kind.PUT, start, false, isShort ? value : null)
-                                .encode();
-                if (isForSection) {
-                    lastRecord = NewestSection.entry(commit, lastRecord);
-                }
+                        isForSection
+                                ? NewestSection.entry(commit, record, entryBuffer)
+                                : record.encode();
             }
             put(
                     Family.WRITE,

@@ -7,8 +7,10 @@ import io.quorate.region.api.StorageEngine.Family;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.Supplier;
 import org.rocksdb.EnvOptions;
@@ -33,7 +35,10 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
     /// file that removes them would have to flush.
     private static final int TRANSACTION_KEYS_MIN = 6_144;
 
-    private static final int BUFFER_BYTES = 512;
+    private static final int BUFFER_BYTES = 4 << 10;
+
+    /// The JDK copies each write off the heap.
+    private static final int WRITE_BYTES = 256 << 10;
 
     @Override
     public long bytesMin() {
@@ -66,8 +71,18 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
 
     /// RocksDB syncs the file when it takes it.
     private static void write(Path path, ByteSlice file) throws RocksDBException {
-        try {
-            Files.write(path, file.asReadOnlyArray());
+        try (FileChannel out =
+                FileChannel.open(
+                        path,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.WRITE)) {
+            for (int at = 0; at < file.length(); ) {
+                at +=
+                        out.write(
+                                file.slice(at, Math.min(file.length(), at + WRITE_BYTES))
+                                        .asByteBuffer());
+            }
         } catch (IOException e) {
             File directory = Check.present(path.getParent(), "it is in `ingest`").toFile();
             throw asRocksError(path, e, directory.getUsableSpace() < file.length());
@@ -109,8 +124,8 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
                     file.put(key.asReadOnlyArray(), value.asReadOnlyArray());
                 } else {
                     file.put(
-                            keyBuffer.clear().put(key.asReadOnlyArray()).flip(),
-                            valueBuffer.clear().put(value.asReadOnlyArray()).flip());
+                            key.copyTo(keyBuffer.clear()).flip(),
+                            value.copyTo(valueBuffer.clear()).flip());
                 }
             } catch (RocksDBException e) {
                 throw engine.failed("load", e);

@@ -122,6 +122,11 @@ public record WriteRecord(
 
     public ByteSlice encode() {
         ByteWriter out = new ByteWriter(16 + (shortValue == null ? 0 : shortValue.length()));
+        writeTo(out);
+        return out.intoSlice();
+    }
+
+    public void writeTo(ByteWriter out) {
         boolean isPlain = mode == usualMode(kind) && sharers.isEmpty() && lastChange == null;
         out.putByte(isPlain ? VERSION_PLAIN : VERSION);
         out.putByte(
@@ -143,7 +148,6 @@ public record WriteRecord(
                 out.putLong(lastChange.value());
             }
         }
-        return out.intoSlice();
     }
 
     /// Whether an encoded record is a PUT.

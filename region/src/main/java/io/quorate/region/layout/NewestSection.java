@@ -45,6 +45,14 @@ public final class NewestSection {
         return out.intoSlice();
     }
 
+    /// Encodes an entry in a buffer. The result is valid until the buffer changes.
+    public static ByteSlice entry(Timestamp commit, WriteRecord record, ByteWriter buffer) {
+        buffer.clear();
+        buffer.putLong(commit.value());
+        record.writeTo(buffer);
+        return ByteSlice.wrap(buffer.backingArray(), 0, buffer.length());
+    }
+
     public static Timestamp commit(ByteSlice entry) {
         return new Timestamp(entry.getLong(0));
     }

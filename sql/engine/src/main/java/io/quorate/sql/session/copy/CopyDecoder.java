@@ -1,9 +1,9 @@
 package io.quorate.sql.session.copy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,13 +13,21 @@ import org.jspecify.annotations.Nullable;
 /// field may span lines.
 public final class CopyDecoder implements CopyReader {
     private static final int EXCERPT_CHARACTERS = 100;
+    private static final long ONES = 0x0101_0101_0101_0101L;
+    private static final long HIGH_BITS = ONES << 7;
 
     private final CopyOptions options;
     private final String table;
     private final CopyFields fields;
     private final List<String> columns;
     private final Consumer<List<@Nullable String>> rows;
-    private final ByteArrayOutputStream line = new ByteArrayOutputStream(256);
+    private final ByteWriter line = new ByteWriter(256);
+
+    /// Besides line ends, the bytes that do not stand for themselves.
+    private final byte quote;
+
+    private final byte escape;
+
     private boolean inQuotes;
     private boolean afterEscape;
     private boolean afterCarriageReturn;
@@ -43,46 +51,56 @@ public final class CopyDecoder implements CopyReader {
         this.columns = columns;
         this.rows = rows;
         this.table = table;
+        quote = (byte) (options.csv() ? options.quote() : '\\');
+        escape = (byte) (options.csv() ? options.escape() : '\\');
         this.fields = new CopyFields(options, options.delimiter(), columns);
     }
 
     @Override
     public void data(ByteSlice piece) {
-        CopyRowSize.count(line.size());
+        CopyRowSize.count(line.length());
         int at = 0;
         while (at < piece.length()) {
-            int end = isAtLineStart() ? endOfPlainLine(piece, at) : -1;
-            if (end < 0) {
-                take(piece.get(at++));
-            } else {
+            int end = afterCarriageReturn || afterEscape ? at : endOfPlainRun(piece, at);
+            if (line.length() == 0 && end > at && end < piece.length() && piece.get(end) == '\n') {
                 hasLineFeeds = true;
                 endLine(piece.slice(at, end));
-                at = end + 1;
+            } else {
+                line.putRaw(piece.slice(at, end));
+                if (end < piece.length()) {
+                    take(piece.get(end));
+                }
             }
+            at = end + 1;
         }
     }
 
-    private boolean isAtLineStart() {
-        return line.size() == 0 && !afterCarriageReturn;
-    }
-
-    /// Where a line ends that begins there, if it does so in the same piece and all of it stands for itself;
-    /// otherwise -1. Most lines are such, and need not be taken byte by byte.
-    private int endOfPlainLine(ByteSlice piece, int from) {
-        for (int i = from; i < piece.length(); i++) {
-            byte next = piece.get(i);
-            if (next == '\n') {
-                return i;
-            }
-            if (next == '\r' || next == '\\' || options.csv() && isCsvSyntax(next)) {
-                return -1;
+    /// The position of the next line end, quote or escape, or else the end of the piece. Tests eight bytes at once.
+    private int endOfPlainRun(ByteSlice piece, int from) {
+        int at = from;
+        for (; at <= piece.length() - Long.BYTES; at += Long.BYTES) {
+            long word = piece.getLong(at);
+            if ((matches(word, '\n')
+                            | matches(word, '\r')
+                            | matches(word, quote)
+                            | matches(word, escape))
+                    != 0) {
+                break;
             }
         }
-        return -1;
+        for (; at < piece.length(); at++) {
+            byte next = piece.get(at);
+            if (next == '\n' || next == '\r' || next == quote || next == escape) {
+                break;
+            }
+        }
+        return at;
     }
 
-    private boolean isCsvSyntax(byte next) {
-        return next == options.quote() || next == options.escape();
+    /// Not zero if one of the word's bytes is the wanted one.
+    private static long matches(long word, int wanted) {
+        long zeroed = word ^ (ONES * (wanted & 0xff));
+        return (zeroed - ONES) & ~zeroed & HIGH_BITS;
     }
 
     /// A last line needs no line end.
@@ -92,14 +110,14 @@ public final class CopyDecoder implements CopyReader {
             lineNumber++;
             String start =
                     new String(
-                            line.toByteArray(),
+                            line.backingArray(),
                             0,
-                            Math.min(line.size(), 4 * EXCERPT_CHARACTERS + 4),
+                            Math.min(line.length(), 4 * EXCERPT_CHARACTERS + 4),
                             StandardCharsets.UTF_8);
             throw bad("unterminated CSV quoted field")
                     .withContext(place() + ": " + excerpt(start.replace('\0', ' ')));
         }
-        if (line.size() > 0) {
+        if (line.length() > 0) {
             endLine();
         }
     }
@@ -146,14 +164,14 @@ public final class CopyDecoder implements CopyReader {
     private void takeText(byte next) {
         if (afterEscape) {
             afterEscape = false;
-            line.write(next);
+            line.putByte(next);
         } else if (next == '\n' || next == '\r') {
             afterCarriageReturn = next == '\r';
             hasLineFeeds |= next == '\n';
             endLine();
         } else {
             afterEscape = next == '\\';
-            line.write(next);
+            line.putByte(next);
         }
     }
 
@@ -175,12 +193,12 @@ public final class CopyDecoder implements CopyReader {
         } else if (next == options.quote()) {
             inQuotes = !inQuotes;
         }
-        line.write(next);
+        line.putByte(next);
     }
 
     private void endLine() {
-        ByteSlice whole = ByteSlice.wrap(line.toByteArray());
-        line.reset();
+        ByteSlice whole = line.toSlice();
+        line.clear();
         endLine(whole);
     }
 

@@ -27,12 +27,14 @@ final class CopyFields {
 
     List<@Nullable String> split(String line) {
         if (options.csv()) {
-            return csvFields(line);
+            return line.indexOf(options.quote()) < 0 && forceNotNull.isEmpty()
+                    ? plainFields(line)
+                    : csvFields(line);
         }
         return line.indexOf('\\') < 0 ? plainFields(line) : textFields(line);
     }
 
-    /// As [#textFields], for a line without escapes.
+    /// For a line without escapes or quotes.
     private List<@Nullable String> plainFields(String text) {
         List<@Nullable String> fields = new ArrayList<>();
         for (int start = 0; start <= text.length(); ) {

@@ -49,6 +49,7 @@ class CopyDecoderTest {
         StringBuilder text = new StringBuilder();
         for (int i = random.nextInt(30); i > 0; i--) {
             text.append(CHARACTERS.charAt(random.nextInt(CHARACTERS.length())));
+            text.repeat("x", random.nextInt(4) == 0 ? random.nextInt(20) : 0);
         }
         return text.toString();
     }
