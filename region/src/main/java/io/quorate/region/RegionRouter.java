@@ -42,12 +42,16 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Finds the region of a key anywhere in the cluster and talks to its leader.
 ///
 /// What it knows of borders and leaders is soft state: stores correct it when it is wrong. A region
 /// led from this node is called directly, on the caller's thread.
 public final class RegionRouter implements RegionClient, RegionCaller {
+    private static final Logger log = LoggerFactory.getLogger(RegionRouter.class);
+
     /// How long one try may take, waiting for locks aside. Shorter than a client's patience, so that a
     /// try at a node that died leaves time for another one.
     private static final long TRY_NANOS = 2_000_000_000L;
@@ -201,8 +205,13 @@ public final class RegionRouter implements RegionClient, RegionCaller {
     public void splitAhead(ByteSlice key) {
         if (preSplitter != null) {
             RegionLeaders leaders = new RegionLeaders(env, this);
-            if (leaders.split(List.of(key))) {
-                leaders.scatter(key, nodes.get().size());
+            try {
+                if (leaders.split(List.of(key))) {
+                    leaders.scatter(key, nodes.get().size());
+                }
+            } catch (QuorateException error) {
+                Cancellation.check();
+                log.info("a load is not split ahead why={}", error.message());
             }
         }
     }

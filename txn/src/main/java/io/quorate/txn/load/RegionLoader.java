@@ -18,6 +18,7 @@ import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.RegionCalls;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts pages at the borders of regions and sends the parts in key order. A part whose fate is unknown is sent again.
@@ -26,11 +27,16 @@ public record RegionLoader(Env env, RegionClient regions, TimestampOracle oracle
     private static final long BACKOFF_FIRST_NANOS = 2_000_000;
     private static final long BACKOFF_MAX_NANOS = 200_000_000;
 
+    /// A page of this size belongs to a load that is worth more than one timeout.
+    private static final long LARGE_BYTES_MIN = 32 << 10;
+
+    private static final int LARGE_TRIES = 12;
+
     /// Each page has a start of its own, by which a region tells its repetition from a duplicate. The caller's running
     /// transaction is older, and keeps the safe point below it.
     @Override
     public @Nullable KeyValue load(LoadPage page) {
-        return load(page, oracle.next());
+        return load(page, patiently(page, oracle::next));
     }
 
     @Override
@@ -56,12 +62,22 @@ public record RegionLoader(Env env, RegionClient regions, TimestampOracle oracle
 
     private List<KeyValue> send(LoadPage page, Timestamp start, boolean isShared) {
         List<KeyValue> refused = new ArrayList<>();
-        Backoff backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
-        long deadline = env.clock().nanos() + RegionCalls.TIMEOUT_NANOS;
         LoadPage rest = page;
         while (rest != null && (isShared || refused.isEmpty())) {
-            ByteSlice first = rest.first();
-            LoadPage part = rest.before(regions.regionOf(first).range().end());
+            LoadPage unsent = rest;
+            rest = rest.after(patiently(page, () -> sendFront(unsent, start, isShared, refused)));
+        }
+        return refused;
+    }
+
+    /// Sends the rows that lie in the first region, and returns them.
+    private LoadPage sendFront(
+            LoadPage page, Timestamp start, boolean isShared, List<KeyValue> refused) {
+        Backoff backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
+        long deadline = env.clock().nanos() + RegionCalls.TIMEOUT_NANOS;
+        ByteSlice first = page.first();
+        while (true) {
+            LoadPage part = page.before(regions.regionOf(first).range().end());
             String why;
             switch (regions.send(
                     first,
@@ -69,9 +85,7 @@ public record RegionLoader(Env env, RegionClient regions, TimestampOracle oracle
                     header -> new RegionRequest.Load(header, part, start, isShared))) {
                 case SendResult.Answered(RegionReply.Answer answer) -> {
                     refused.addAll(refusedIn(answer));
-                    rest = rest.after(part);
-                    deadline = env.clock().nanos() + RegionCalls.TIMEOUT_NANOS;
-                    continue;
+                    return part;
                 }
                 case SendResult.Regroup() -> why = "its range changed";
                 case SendResult.Unavailable(String reason) -> why = reason;
@@ -82,7 +96,20 @@ public record RegionLoader(Env env, RegionClient regions, TimestampOracle oracle
             }
             backoff.pause();
         }
-        return refused;
+    }
+
+    /// Repeats a step for a large page after the region or the oracle has timed out.
+    private static <T> T patiently(LoadPage page, Supplier<T> step) {
+        for (int left = page.bytes().length() < LARGE_BYTES_MIN ? 1 : LARGE_TRIES; ; left--) {
+            try {
+                return step.get();
+            } catch (QuorateException error) {
+                if (left == 1 || error.code() != ErrorCode.CANNOT_CONNECT_NOW) {
+                    throw error;
+                }
+                Cancellation.check();
+            }
+        }
     }
 
     private static List<KeyValue> refusedIn(RegionReply.Answer answer) {

@@ -96,8 +96,7 @@ final class CreateTableAs {
             if (table == null || !create.withData()) {
                 return tag;
             }
-            return "SELECT "
-                    + new Backfill(session).load(table, query::next, session.hiddenColumns(table));
+            return "SELECT " + new Backfill(session).fill(table, query::next, 0);
         }
     }
 

@@ -28,7 +28,7 @@ final class MaterializedViews {
 
     /// Writes the answer of a query into a table that nobody knows yet; returns the number of rows.
     long fill(TableDescriptor table, Execution rows, DdlSession session) {
-        return new Backfill(session).load(table, rows::next, session.hiddenColumns(table));
+        return new Backfill(session).fill(table, rows::next, rows.estimatedRows());
     }
 
     void refresh(RefreshMaterializedView statement, DdlSession session) {

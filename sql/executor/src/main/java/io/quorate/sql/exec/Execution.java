@@ -14,6 +14,9 @@ public interface Execution extends AutoCloseable {
     /// row.
     long affectedRows();
 
+    /// The planner's estimate of the rows of a query; 0 if there is none.
+    long estimatedRows();
+
     /// Hints how many rows, at least one, are about to be pulled. Has no effect after the first row.
     void expect(int rows);
 

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.exec.dml.AfterEvents;
 import io.quorate.sql.exec.dml.ChangeOperator;
@@ -92,6 +93,11 @@ final class RootExecution implements Execution {
             returned++;
         }
         return row;
+    }
+
+    @Override
+    public long estimatedRows() {
+        return (long) Check.present(run.root(), "it runs a whole plan").rows();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.sql.internal.job;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
@@ -85,6 +86,29 @@ public final class Jobs {
     /// ends it. On return its tasks on this node have ended, and those on other nodes are being cancelled.
     /// An [abandoned][Job#isAbandoned] job ends with CANNOT_CONNECT_NOW.
     public <T> T run(JobSpec spec, Function<Job, T> body) {
+        Running running = begin(spec);
+        Throwable failure = null;
+        try {
+            return call(running.job(), body);
+        } catch (RuntimeException | Error thrown) {
+            failure = thrown;
+            throw thrown;
+        } finally {
+            end(running, failure);
+        }
+    }
+
+    /// Prepares a load, which becomes a job only if it turns out large.
+    ///
+    /// @param newKeys where the keys of a table begin that nobody else uses yet; null for any other table
+    /// @param rowsTotal an estimate; 0 if unknown
+    public LoadJob load(Supplier<JobSpec> spec, @Nullable ByteSlice newKeys, long rowsTotal) {
+        return new LoadJob(this, regions, spec, newKeys, rowsTotal);
+    }
+
+    record Running(Job job, HostedJob hosted) {}
+
+    Running begin(JobSpec spec) {
         long id = env.random().nextLong() >>> 11;
         HostedJob hosted = host.open(id, env.node());
         Job job =
@@ -97,25 +121,22 @@ public final class Jobs {
                         hosted.resources());
         registry.add(job);
         DueRun.adopt(job);
-        Throwable failure = null;
+        return new Running(job, hosted);
+    }
+
+    void end(Running running, @Nullable Throwable failure) {
+        Job job = running.job();
         try {
-            return call(job, body);
-        } catch (RuntimeException | Error thrown) {
-            failure = thrown;
-            throw thrown;
-        } finally {
-            try {
-                endTasks(job, hosted);
-                if (!job.checkpoints().isEmpty() && !isResumable(job, failure)) {
-                    Cancellation.seeThrough(env, "job-cleanup", () -> deleteCheckpoints(job));
-                }
-            } finally {
-                registry.end(job.endStatus(failure));
+            endTasks(job, running.hosted());
+            if (!job.checkpoints().isEmpty() && !isResumable(job, failure)) {
+                Cancellation.seeThrough(env, "job-cleanup", () -> deleteCheckpoints(job));
             }
+        } finally {
+            registry.end(job.endStatus(failure));
         }
     }
 
-    private <T> T call(Job job, Function<Job, T> body) {
+    <T> T call(Job job, Function<Job, T> body) {
         try {
             return job.cancellation()
                     .callNested(env, () -> Priority.BULK.call(() -> body.apply(job)));

@@ -23,6 +23,7 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
 import io.quorate.sql.feed.log.TableCapture;
 import io.quorate.sql.internal.job.JobSpec;
+import io.quorate.sql.internal.job.LoadJob;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
@@ -182,37 +183,94 @@ public final class Backfill {
         session.builds().run(spec, mapping, owner, workspace, rowsTotal);
     }
 
-    /// Writes rows of the visible columns into an empty table, with their index entries.
+    /// Writes the rows of a query into an empty table, as a job if they are many. Returns their number.
     ///
-    /// @param hiddenColumns sets in a row what its indexes are about
-    /// @return how many
-    public long load(
-            TableDescriptor table,
-            Supplier<@Nullable Object @Nullable []> source,
-            Consumer<@Nullable Object[]> hiddenColumns) {
-        return load(table, source, hiddenColumns, captured.of(table, schema, format::names));
+    /// @param rowsTotal an estimate; 0 if unknown
+    public long fill(
+            TableDescriptor table, Supplier<@Nullable Object @Nullable []> source, long rowsTotal) {
+        Filling filling =
+                new Filling(
+                        table,
+                        source,
+                        session.hiddenColumns(table),
+                        captured.of(table, schema, format::names));
+        LoadJob job =
+                session.jobs()
+                        .load(
+                                () ->
+                                        new JobSpec(
+                                                JobSpec.Kind.LOAD,
+                                                table.schema() + "." + table.name(),
+                                                schema.databaseOid(),
+                                                session.principal().oid()),
+                                Schema.isTemporary(table.schema())
+                                        ? null
+                                        : Keys.ofIndex(table, table.primary()).start(),
+                                rowsTotal);
+        while (!filling.isDone) {
+            job.step(() -> filling.add(Filling.STEP_BYTES));
+            job.report(filling.rows, filling.load.rowBytes());
+        }
+        job.finish(filling.load::finish);
+        return filling.rows;
     }
 
+    /// Writes rows of the visible columns into an empty table, with their index entries. Returns their number.
+    ///
+    /// @param hiddenColumns sets in a row what its indexes are about
     /// @param capture logs the rows for replication slots; null for rows that are not new to them
     public long load(
             TableDescriptor table,
             Supplier<@Nullable Object @Nullable []> source,
             Consumer<@Nullable Object[]> hiddenColumns,
             @Nullable TableCapture capture) {
-        TableLoad load = newLoad(new TableRows(table), table.secondary());
-        long count = 0;
-        for (@Nullable Object[] next = source.get(); next != null; next = source.get()) {
-            @Nullable Object[] row = Arrays.copyOf(next, table.columns().size());
-            hiddenColumns.accept(row);
-            load.add(load.newKey(row), row, TableLoad.NO_LINE);
-            if (capture != null) {
-                capture.inserted(row);
-            }
-            load.endRow();
-            count++;
+        Filling filling = new Filling(table, source, hiddenColumns, capture);
+        filling.add(Long.MAX_VALUE);
+        filling.load.finish();
+        return filling.rows;
+    }
+
+    /// Moves rows from a source into a load.
+    private final class Filling {
+        private static final long STEP_BYTES = 256 << 10;
+
+        private final TableLoad load;
+        private final int columns;
+        private final Supplier<@Nullable Object @Nullable []> source;
+        private final Consumer<@Nullable Object[]> hiddenColumns;
+        private final @Nullable TableCapture capture;
+        private long rows;
+        private boolean isDone;
+
+        Filling(
+                TableDescriptor table,
+                Supplier<@Nullable Object @Nullable []> source,
+                Consumer<@Nullable Object[]> hiddenColumns,
+                @Nullable TableCapture capture) {
+            this.source = source;
+            this.hiddenColumns = hiddenColumns;
+            this.capture = capture;
+            load = newLoad(new TableRows(table), table.secondary());
+            columns = table.columns().size();
         }
-        load.finish();
-        return count;
+
+        /// Adds about so many bytes of rows, or the rest.
+        void add(long bytes) {
+            for (long before = load.rowBytes(); load.rowBytes() - before < bytes; rows++) {
+                @Nullable Object[] next = source.get();
+                if (next == null) {
+                    isDone = true;
+                    return;
+                }
+                @Nullable Object[] row = Arrays.copyOf(next, columns);
+                hiddenColumns.accept(row);
+                load.add(load.newKey(row), row, TableLoad.NO_LINE);
+                if (capture != null) {
+                    capture.inserted(row);
+                }
+                load.endRow();
+            }
+        }
     }
 
     private TableLoad newLoad(TableRows rows, List<IndexDescriptor> indexes) {

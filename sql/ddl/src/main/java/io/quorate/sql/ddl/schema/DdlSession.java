@@ -18,6 +18,7 @@ import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
+import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
@@ -99,6 +100,8 @@ public interface DdlSession {
     List<PlanNode.GeneratedColumn> generatedColumns(TableDescriptor table);
 
     Builds builds();
+
+    Jobs jobs();
 
     /// Throws what the expression of a generated column is refused with.
     void checkGenerated(ColumnDescriptor column, TableDescriptor table);

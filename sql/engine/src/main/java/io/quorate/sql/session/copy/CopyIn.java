@@ -17,6 +17,10 @@ import io.quorate.sql.exec.RepeatedInsert;
 import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.internal.job.JobSpec;
+import io.quorate.sql.internal.job.Jobs;
+import io.quorate.sql.internal.job.LoadJob;
+import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.state.SessionScope;
@@ -66,7 +70,9 @@ final class CopyIn implements CopyInSink {
     private final CopyOptions options;
     private final CopyReader decoder;
     private final SessionFormat format;
+    private final LoadJob job;
     private long rows;
+    private long bytes;
 
     /// The relation that COPY names, the table that holds its rows, and the columns of the input.
     record Target(Relation named, TableDescriptor table, List<ColumnDescriptor> columns) {
@@ -88,6 +94,7 @@ final class CopyIn implements CopyInSink {
     /// @param readmission plans the insert again, after a partition has changed
     CopyIn(
             SessionScope session,
+            Jobs jobs,
             StatementContext statement,
             Target target,
             CopyOptions options,
@@ -112,6 +119,17 @@ final class CopyIn implements CopyInSink {
         values = new Object[columns.size()];
         context = begin(statement, values);
         load = mayLoad(session.transactions(), table) ? newLoad() : null;
+        job =
+                jobs.load(
+                        () ->
+                                new JobSpec(
+                                        JobSpec.Kind.LOAD,
+                                        table.schema() + "." + table.name(),
+                                        schema.databaseOid(),
+                                        session.principal().oid()),
+                        load == null ? null : Keys.ofIndex(table, table.primary()).start(),
+                        0);
+        context.workspace().onClose(job::abort);
         decoder =
                 options.binary()
                         ? new BinaryCopyDecoder(columns.size(), this::binaryRow)
@@ -160,7 +178,9 @@ final class CopyIn implements CopyInSink {
     public void data(ByteSlice piece) {
         Runnable resumeAgeLimit = statement.transaction().suspendAgeLimit();
         try {
-            decoder.data(piece);
+            job.step(() -> decoder.data(piece));
+            bytes += piece.length();
+            job.report(rows, bytes);
         } catch (QuorateException error) {
             throw visible.apply(error);
         } finally {
@@ -172,7 +192,9 @@ final class CopyIn implements CopyInSink {
     public String finish() {
         Runnable resumeAgeLimit = statement.transaction().suspendAgeLimit();
         try {
-            return finishRows();
+            job.finish(this::finishRows);
+            onEnd.run();
+            return "COPY " + rows;
         } catch (QuorateException error) {
             throw visible.apply(error);
         } finally {
@@ -180,7 +202,7 @@ final class CopyIn implements CopyInSink {
         }
     }
 
-    private String finishRows() {
+    private void finishRows() {
         decoder.finish();
         String warning = decoder instanceof CopyDecoder text ? text.warning() : null;
         if (warning != null) {
@@ -191,13 +213,12 @@ final class CopyIn implements CopyInSink {
         if (load != null) {
             load.finish();
         }
-        onEnd.run();
-        return "COPY " + rows;
     }
 
     @Override
     public void abort(String reason) {
         // The session fails the transaction, which takes the rows back.
+        job.abort();
     }
 
     private void textRow(List<@Nullable String> fields) {

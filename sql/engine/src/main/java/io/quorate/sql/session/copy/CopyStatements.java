@@ -22,6 +22,7 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -49,8 +50,11 @@ public final class CopyStatements {
     private final VisibleSchema visibleSchema;
     private final StatementPlanner planner;
     private final StatementRunner runner;
+    private final Jobs jobs;
 
-    public CopyStatements(SessionScope session, StatementPlanner planner, StatementRunner runner) {
+    public CopyStatements(
+            SessionScope session, StatementPlanner planner, StatementRunner runner, Jobs jobs) {
+        this.jobs = jobs;
         this.session = session;
         this.planner = planner;
         this.runner = runner;
@@ -90,6 +94,7 @@ public final class CopyStatements {
                                 DeclaredParameters.of(target.types()));
         return new CopyIn(
                 session,
+                jobs,
                 context,
                 target,
                 options,

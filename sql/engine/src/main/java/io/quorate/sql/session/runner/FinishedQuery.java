@@ -23,6 +23,11 @@ final class FinishedQuery implements Execution {
     }
 
     @Override
+    public long estimatedRows() {
+        return 0;
+    }
+
+    @Override
     public long affectedRows() {
         return result.affectedRows();
     }

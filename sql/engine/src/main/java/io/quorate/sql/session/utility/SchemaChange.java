@@ -40,6 +40,7 @@ import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.CapturedChanges;
+import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.nested.RoutineHost;
 import io.quorate.sql.nested.TriggerCall;
 import io.quorate.sql.nested.TriggerHost;
@@ -337,6 +338,11 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     private ExecutionContext context(Schema schema) {
         return runner.child(parent, schema).execution(new Object[0]);
+    }
+
+    @Override
+    public Jobs jobs() {
+        return services.jobs();
     }
 
     @Override

@@ -111,7 +111,7 @@ public final class StatementDispatcher implements ClientStatements {
         prepared = new PrepareStatements(session, planner, runner, named);
         explanations = new Explanations(session, portals, cachedPlans, prepared, services.env());
         nodes = new NodeStatements(services.env(), services.meta(), transactions);
-        copies = new CopyStatements(session, planner, runner);
+        copies = new CopyStatements(session, planner, runner, services.jobs());
         calls = new CallStatements(functions, planner, runner);
     }
 

@@ -25,11 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// Regions find duplicates only among what is committed, so pages that are under way together must not overlap: those of
 /// one run never do, and a run waits for the one before it.
 public final class PageWriter implements KeySink {
-    /// A page becomes one log entry and one SST file.
-    private static final long PAGE_BYTES_MAX = 8 << 20;
+    /// What a region admits at once. Each page becomes one log entry and one SST file.
+    private static final long UNDER_WAY_BYTES = 14 << 20;
+
+    private static final long PAGE_BYTES_MIN = 2 << 20;
+
+    /// Pages shrink while they take longer, as when they yield to commits, and grow while they take less than half of it.
+    private static final long PAGE_NANOS = 1_000_000_000L;
 
     private static final int PAGES_PER_REGION_MIN = 8;
-    private static final int UNDER_WAY_MAX = 2;
+    private static final int UNDER_WAY_MIN = 2;
+    private static final int UNDER_WAY_MAX = 4;
 
     /// What a version takes in a region besides its key and value.
     private static final int VERSION_BYTES = 24;
@@ -41,11 +47,14 @@ public final class PageWriter implements KeySink {
     private final PageLoader loader;
     private final InternalTransaction owner;
     private final Account memory;
-    private final long pageBytes;
+
     private final LoadPage.Builder page = new LoadPage.Builder();
     private final Deque<Sent> underWay = new ArrayDeque<>();
     private List<Errors> errors = new ArrayList<>();
     private long pageRows;
+    private long pageBytes;
+    private int underWayMax = UNDER_WAY_MIN;
+    private long fullPages;
 
     /// Sent since the last split.
     private long regionBytes;
@@ -58,7 +67,7 @@ public final class PageWriter implements KeySink {
     private record Sent(
             Promise<Ended> end, List<Errors> errors, long heldBytes, RoundTrips roundTrips) {}
 
-    private record Ended(@Nullable KeyValue duplicate, @Nullable Throwable failure) {}
+    private record Ended(@Nullable KeyValue duplicate, @Nullable Throwable failure, long nanos) {}
 
     /// @param owner the READ COMMITTED transaction of the schema change
     public PageWriter(Env env, PageLoader loader, InternalTransaction owner, Workspace workspace) {
@@ -69,7 +78,14 @@ public final class PageWriter implements KeySink {
         owner.start();
         memory = workspace.spillable();
         lastSplit.complete(true);
-        pageBytes = Math.min(PAGE_BYTES_MAX, loader.regionBytesMax() / PAGES_PER_REGION_MIN);
+        resizePages(PAGE_BYTES_MIN);
+    }
+
+    private void resizePages(long bytes) {
+        pageBytes =
+                Math.min(
+                        Math.clamp(bytes, PAGE_BYTES_MIN, UNDER_WAY_BYTES / underWayMax),
+                        loader.regionBytesMax() / PAGES_PER_REGION_MIN);
     }
 
     @Override
@@ -88,6 +104,11 @@ public final class PageWriter implements KeySink {
     @Override
     public void sendIfFull() {
         if (heldBytes() + VERSION_BYTES * pageRows >= pageBytes) {
+            if (++fullPages == UNDER_WAY_MIN) {
+                underWayMax =
+                        Math.clamp(
+                                env.resourceUse().processors() / 2, UNDER_WAY_MIN, UNDER_WAY_MAX);
+            }
             send();
         }
     }
@@ -128,7 +149,7 @@ public final class PageWriter implements KeySink {
         if (full == null) {
             return;
         }
-        awaitAllBut(UNDER_WAY_MAX - 1);
+        awaitAllBut(underWayMax - 1);
         Sent sent = new Sent(new Promise<>(), ofPage, heldBytes, RoundTrips.fork());
         memory.take(sent.heldBytes());
         boolean splits = regionBytes >= loader.regionBytesMax() / 2;
@@ -159,9 +180,11 @@ public final class PageWriter implements KeySink {
     private void load(Runnable prepare, LoadPage full, Promise<Ended> end) {
         try {
             prepare.run();
-            end.complete(new Ended(loader.load(full), null));
+            long beganNanos = env.clock().nanos();
+            KeyValue duplicate = loader.load(full);
+            end.complete(new Ended(duplicate, null, env.clock().nanos() - beganNanos));
         } catch (RuntimeException | Error failure) {
-            end.complete(new Ended(null, failure));
+            end.complete(new Ended(null, failure, 0));
             InternalErrors.rethrowIfFatal(failure);
         }
     }
@@ -174,6 +197,11 @@ public final class PageWriter implements KeySink {
             memory.release(first.heldBytes());
             if (ended.failure() != null) {
                 throw InternalErrors.ofStatement(ended.failure());
+            }
+            if (ended.nanos() > PAGE_NANOS) {
+                resizePages(pageBytes / 2);
+            } else if (ended.nanos() < PAGE_NANOS / 2) {
+                resizePages(pageBytes * 3 / 2);
             }
             KeyValue row = ended.duplicate();
             if (row != null) {

@@ -39,6 +39,7 @@ public final class TableLoad {
 
     private Timestamp hiddenKeyStart = Timestamp.ZERO;
     private int hiddenKeys;
+    private long rowBytes;
 
     /// Makes the error for a key that is not unique.
     public interface Duplicates {
@@ -81,6 +82,7 @@ public final class TableLoad {
     /// @param line where it came from, for errors
     public void add(ByteSlice key, @Nullable Object[] row, long line) {
         ByteSlice value = rows.rowValue(row, valueBuffer, columnBuffer);
+        rowBytes += (long) key.length() + value.length();
         int order = lastKey == null ? -1 : key.compareTo(lastKey);
         if (order == 0) {
             throw duplicates.of(primary.descriptor, row, line);
@@ -114,6 +116,11 @@ public final class TableLoad {
                 index.add(entry, row, line);
             }
         }
+    }
+
+    /// The size of the rows so far, without index entries.
+    public long rowBytes() {
+        return rowBytes;
     }
 
     /// May throw the error of any earlier row.

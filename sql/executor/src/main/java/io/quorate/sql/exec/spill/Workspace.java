@@ -2,7 +2,9 @@ package io.quorate.sql.exec.spill;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 
 /// What one query holds, in memory and on disk. For one thread.
@@ -29,6 +31,7 @@ public final class Workspace implements AutoCloseable {
     private final long spillableBytesMax;
     private final long fixedBytesMax;
     private final SequencedSet<Account> accounts = new LinkedHashSet<>();
+    private final List<Runnable> closers = new ArrayList<>(0);
     private long spillableBytes;
     private long fixedBytes;
 
@@ -61,6 +64,11 @@ public final class Workspace implements AutoCloseable {
         Account account = new Account(this, isSpillable);
         accounts.add(account);
         return account;
+    }
+
+    /// Runs an action when the statement ends, however it does.
+    public void onClose(Runnable action) {
+        closers.add(action);
     }
 
     /// Rows to keep in order.
@@ -177,6 +185,9 @@ public final class Workspace implements AutoCloseable {
     /// Gives everything back and deletes all files, whatever the steps have left behind.
     @Override
     public void close() {
+        while (!closers.isEmpty()) {
+            closers.removeLast().run();
+        }
         while (!accounts.isEmpty()) {
             accounts.removeFirst().close();
         }
