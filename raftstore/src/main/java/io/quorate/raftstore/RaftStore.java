@@ -8,14 +8,18 @@ import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.driver.Applier;
 import io.quorate.raftstore.driver.LogWriter;
@@ -39,15 +43,17 @@ import io.quorate.raftstore.placement.PlacementLoop;
 import io.quorate.raftstore.placement.ReplicaProgress;
 import io.quorate.raftstore.raft.membership.ConfState;
 import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.snapshot.SnapshotDispatcher;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.snapshot.SnapshotReceiver;
-import io.quorate.raftstore.snapshot.SnapshotSender;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.Newcomer;
 import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.raftstore.wire.Removed;
+import io.quorate.raftstore.wire.SnapshotOrder;
 import io.quorate.raftstore.wire.SnapshotReply;
 import io.quorate.raftstore.wire.SnapshotRequest;
+import io.quorate.raftstore.wire.TransferStep;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,6 +75,9 @@ public final class RaftStore implements Closeable {
     private static final int LIFE_CHANCE_BITS = 20;
     private static final long PROGRESS_TIMEOUT_NANOS = 1_000_000_000L;
 
+    /// How large the log may grow for members that are long away. Its index takes heap, so it is sized like the entry cache.
+    private static final int LOG_BYTES_PER_CACHE_BYTE = 32;
+
     private final Env env;
     private final RaftStoreConfig config;
     private final RaftLog log;
@@ -79,7 +88,7 @@ public final class RaftStore implements Closeable {
     private final GroupFeed changes = new GroupFeed(replicas.keySet());
     private final GroupFeed requests = new GroupFeed(replicas.keySet());
     private final SnapshotFiles files;
-    private final SnapshotSender sender;
+    private final SnapshotDispatcher snapshots;
     private final UnknownGroups unknown;
     private final LivenessLoop livenessLoop;
     private final Tasks.Task livenessTask;
@@ -88,6 +97,8 @@ public final class RaftStore implements Closeable {
     private volatile Supplier<NodeHealth.State> serving = () -> NodeHealth.State.LIVE;
     private volatile Supplier<NodeHealth.@Nullable Host> host = () -> null;
     private volatile LongSupplier statements = () -> 0;
+    private volatile LongSupplier snapshotRate;
+    private volatile Supplier<ClusterMap> cluster = () -> ClusterMap.EMPTY;
 
     /// Opens the store in the node's data directory and starts its threads. Throws a
     /// [QuorateException] if the log is of a newer format, or another node's.
@@ -105,7 +116,8 @@ public final class RaftStore implements Closeable {
         this.reserve = new DiskReserve(env, log::isFull, log::writtenBytes, this::roomChanged);
         this.files = new SnapshotFiles(env.disk());
         cleanSnapshots();
-        this.sender = new SnapshotSender(env, config.snapshots());
+        this.snapshotRate = config.snapshots()::bytesPerSecond;
+        this.snapshots = new SnapshotDispatcher(env, config.snapshots(), new SnapshotOutbox());
         this.unknown = new UnknownGroups(env, (long) config.electionTicks() * config.tickMillis());
         boolean first = log.isNew();
         this.livenessLoop =
@@ -122,7 +134,8 @@ public final class RaftStore implements Closeable {
                         StoreMetrics.of(env.metrics()),
                         livenessLoop.liveness(),
                         config.snapshots(),
-                        sender,
+                        snapshots,
+                        () -> log.bytes() / LOG_BYTES_PER_CACHE_BYTE <= config.entryCacheBytesMax(),
                         files,
                         reserve,
                         (long) config.tickMillis() * RaftLoop.TICKS_PER_LOOK_AT_LOG,
@@ -140,6 +153,8 @@ public final class RaftStore implements Closeable {
                 new SnapshotReceiver(
                         env, files, config.snapshots().transfersMax(), new SnapshotInbox());
         env.network().serve(SnapshotRequest.SERVICE, (_, request) -> receiver.handle(request));
+        env.network().serve(TransferStep.SERVICE, (_, step) -> receiver.handle(step));
+        env.network().serve(SnapshotOrder.SERVICE, (_, order) -> snapshots.handle(order));
         env.network().listen(RaftBatch.TOPIC, (_, batch) -> receive(batch));
         env.network()
                 .listen(
@@ -373,6 +388,7 @@ public final class RaftStore implements Closeable {
             Supplier<@Nullable ReplicaPolicy> policy,
             Consumer<NodeId> drained) {
         Check.that(placement == null, "placement is started once");
+        cluster = directory::map;
         placement = new PlacementLoop(env, new PlacedStore(), directory, wanted, policy, drained);
     }
 
@@ -402,6 +418,11 @@ public final class RaftStore implements Closeable {
     /// arrive. Before [#place].
     public void reportStatements(LongSupplier count) {
         statements = count;
+    }
+
+    /// Replaces [SnapshotConfig#bytesPerSecond] by a positive rate that may change.
+    public void limitSnapshots(LongSupplier bytesPerSecond) {
+        snapshotRate = bytesPerSecond;
     }
 
     /// Whether splitting a group that is led here would let placement give half of its load to another node. True where
@@ -568,7 +589,7 @@ public final class RaftStore implements Closeable {
         if (placing != null) {
             placing.stop();
         }
-        sender.close();
+        snapshots.close();
         livenessLoop.stop();
         livenessTask.join();
         threads.close();
@@ -607,6 +628,30 @@ public final class RaftStore implements Closeable {
         }
     }
 
+    private final class SnapshotOutbox implements SnapshotDispatcher.Store {
+        @Override
+        public @Nullable SnapshotSource take(SnapshotOrder order) {
+            Replica replica = replicas.get(order.group());
+            return replica == null ? null : replica.handle().takeSnapshot(order);
+        }
+
+        @Override
+        public boolean isUp(NodeId node) {
+            return livenessLoop.liveness().received(node.value()) != 0;
+        }
+
+        @Override
+        public String zoneOf(NodeId node) {
+            NodeRecord known = cluster.get().nodes().get(node);
+            return known == null ? "" : known.zone();
+        }
+
+        @Override
+        public long bytesPerSecond() {
+            return snapshotRate.getAsLong();
+        }
+    }
+
     /// Takes snapshots that other stores send.
     private final class SnapshotInbox implements SnapshotReceiver.Inbox {
         @Override
@@ -637,6 +682,11 @@ public final class RaftStore implements Closeable {
         @Override
         public boolean hasRoomFor(long bytes) {
             return reserve.hasRoomForSnapshot(bytes);
+        }
+
+        @Override
+        public boolean isBacklogged() {
+            return threads.hasInstallBacklog();
         }
 
         private boolean votes(ConfState members) {

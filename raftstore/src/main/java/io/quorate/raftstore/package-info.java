@@ -8,7 +8,7 @@
 /// batches and syncs once, and comes back to release the messages that promise it. Committed
 /// entries go to an [io.quorate.raftstore.driver.Applier], which calls the state machine and completes the proposals.
 ///
-/// So a thread waits for the disk in one place, the log writer, and while it does, the next batch
+/// So a proposal waits for the disk in one place, the log writer, and while it does, the next batch
 /// gathers. Nothing polls: a loop sleeps until something arrives or the next tick is due.
 ///
 /// The log is purged up to what the state machine holds durably, and not for the sake of members that

@@ -94,6 +94,11 @@ final class ListMachine implements StateMachine {
     public void makeDurable() {}
 
     @Override
+    public long lastMeasuredBytes() {
+        return applied().stream().mapToLong(String::length).sum();
+    }
+
+    @Override
     public SnapshotSource snapshot(Membership current) {
         lock.lock();
         try {

@@ -195,8 +195,13 @@ final class SimulatedCluster implements AutoCloseable {
                 if (damage.test(world.machine(node).disk(), random)) {
                     damagedLogs++;
                 }
-                awaitCopiesBeside(node);
+                world.network()
+                        .partition(
+                                List.of(node),
+                                nodes.stream().filter(other -> !other.equals(node)).toList());
                 world.machine(node).restart();
+                awaitCopiesBeside(node);
+                world.network().heal();
                 // Whoever has to find out that something is missing is given time to.
                 world.env().tasks().sleepNanos(2_000_000_000);
             }
@@ -204,13 +209,15 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     /// A voter that has lost entries without knowing it could elect a member that lacks them too. No protocol survives that,
-    /// so it stays down until both others have what was committed.
+    /// so it is cut off until both others have what was committed.
     private void awaitCopiesBeside(NodeId down) {
         long committed = chosen.lastKey();
+        long deadlineNanos = world.nowNanos() + 10_000_000_000L;
         while (lives.entrySet().stream()
                 .anyMatch(life ->
                         !life.getKey().equals(down)
                                 && life.getValue().machine.appliedIndex() < committed)) {
+            assertThat(world.nowNanos()).as("the majority goes on").isLessThan(deadlineNanos);
             world.env().tasks().sleepNanos(10_000_000);
         }
     }

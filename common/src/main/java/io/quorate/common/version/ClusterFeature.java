@@ -59,6 +59,7 @@ public enum ClusterFeature {
     BULK_FLOW_CONTROL(4, "flow control for bulk writes"),
     SCATTERED_LOADS(4, "the scattering of a new region"),
     NEWEST_SECTION(4, "the separate storage of newest versions"),
+    SNAPSHOT_TRANSFERS(4, "a compressed or delegated snapshot"),
     LONG_TRANSACTIONS(4, "a transaction of over an hour"),
     JOBS(4, "a job on several nodes"),
     ;

@@ -202,6 +202,7 @@ public final class QuorateNode implements AutoCloseable {
         env.network().serve(DrainWire.SERVICE, (_, request) -> drain.take(request));
         raft.reportServing(this::serving);
         raft.reportHost(this::host);
+        raft.limitSnapshots(sql::replicaCopyBytesPerSecond);
         Latency statements = env.metrics().latency("quorate_sql_statement_seconds");
         raft.reportStatements(() -> Arrays.stream(statements.counts()).sum());
         raft.place(directory, placement, sql::replicaPolicy, registry::drained);

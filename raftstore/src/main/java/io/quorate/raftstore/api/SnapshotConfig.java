@@ -6,11 +6,12 @@ import io.quorate.common.check.Check;
 ///
 /// @param logBytesKept of one group's log that much is kept for replicas that lag, and 16 times as much for one that
 ///     catches up from a snapshot
-/// @param logMillisKept a replica that is silent, or takes no entries, for longer has nothing kept for it
+/// @param logMillisKept a replica that is silent, or takes no entries, for longer has nothing kept for it. A silent one
+///     gets six times as long while the log is much smaller than a snapshot
 /// @param chunkBytes about how much is sent at a time
-/// @param bytesPerSecond of all snapshots that a store sends
+/// @param bytesPerSecond of all snapshots that a store sends, before compression
 /// @param transfersMax snapshots that a store sends, and as many that it receives, at one time
-/// @param sendMillisMax a snapshot that was not received after that long is given up, and with it
+/// @param sendMillisMax a snapshot that makes no progress for that long is given up, and with it
 ///     what the state machine keeps for it
 public record SnapshotConfig(
         long logBytesKept,
@@ -20,7 +21,7 @@ public record SnapshotConfig(
         int transfersMax,
         long sendMillisMax) {
     public static final SnapshotConfig STANDARD =
-            new SnapshotConfig(64 << 20, 600_000, 1 << 20, 64 << 20, 32, 600_000);
+            new SnapshotConfig(64 << 20, 600_000, 1 << 20, 64 << 20, 4, 60_000);
 
     public SnapshotConfig {
         Check.that(chunkBytes > 0 && bytesPerSecond > 0, "chunks and their rate are positive");

@@ -50,6 +50,11 @@ public interface StateMachine {
         return false;
     }
 
+    /// The size of the state as last measured; 0 if it never was. Asked by the Raft loop, so it must not touch storage.
+    default long lastMeasuredBytes() {
+        return 0;
+    }
+
     /// The group that placement is to give the same voters as this one, for a merge; null if there is none. Asked of
     /// the leader, on any thread. After a change, mark the group in [io.quorate.raftstore.RaftStore#changes].
     default @Nullable GroupId mergePartner() {

@@ -7,6 +7,7 @@ import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.log.LogBatch;
 import io.quorate.raftstore.raft.PeerStatus;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// How the log of one replica gets shorter: what the state machine holds durably, and no member needs
 /// any more, leaves it. Owned by the loop.
@@ -14,6 +15,8 @@ public final class LogCompaction {
     /// After so many looks at a log that is kept only because the state machine has made nothing more
     /// durable, it is asked to.
     private static final int LOOKS_BEFORE_FLUSH = 60;
+
+    private static final long SMALL_STATE_BYTES = 1 << 20;
 
     private final GroupId group;
     private final GroupLog log;
@@ -36,11 +39,23 @@ public final class LogCompaction {
         FLUSH
     }
 
-    public LogCompaction(GroupId group, GroupLog log, SnapshotConfig config, long lookMillis) {
+    /// @param isWorthKeeping whether the log is kept longer for a silent member
+    public LogCompaction(
+            GroupId group,
+            GroupLog log,
+            SnapshotConfig config,
+            long lookMillis,
+            BooleanSupplier isWorthKeeping) {
         this.group = group;
         this.log = log;
         this.config = config;
-        this.retention = new LogRetention(config, lookMillis);
+        this.retention = new LogRetention(config, lookMillis, isWorthKeeping);
+    }
+
+    /// A byte of the log is written twice and compacted, and one of a snapshot is ingested. A small snapshot costs too little
+    /// to keep anything for.
+    public static boolean isCheaperThanSnapshot(long logBytes, long stateBytes) {
+        return stateBytes >= SMALL_STATE_BYTES && logBytes <= stateBytes / 2;
     }
 
     /// The log begins anew behind `index`, which its file is to know before anything is appended.

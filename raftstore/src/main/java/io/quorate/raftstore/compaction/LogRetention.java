@@ -6,6 +6,7 @@ import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.raft.PeerStatus;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /// Up to where nobody will be served from a group's log any more. Found out by the leader, who tells
 /// the others: the log is kept for a member that lags, but only so much of it and not for one that is
@@ -14,8 +15,12 @@ final class LogRetention {
     /// So many times [SnapshotConfig#logBytesKept] is kept for a member that catches up from a snapshot.
     private static final int CATCH_UP_FACTOR = 16;
 
+    /// A log that is worth keeping is kept for so many times [SnapshotConfig#logMillisKept].
+    private static final int PATIENCE_FACTOR = 6;
+
     private final SnapshotConfig config;
     private final long lookMillis;
+    private final BooleanSupplier isWorthKeeping;
 
     /// For how long each silent member has been so.
     private final TreeMap<Long, Long> silentMillis = new TreeMap<>();
@@ -32,7 +37,8 @@ final class LogRetention {
     private long unneededIndex;
 
     /// @param lookMillis the time between two calls of [#look]
-    LogRetention(SnapshotConfig config, long lookMillis) {
+    LogRetention(SnapshotConfig config, long lookMillis, BooleanSupplier isWorthKeeping) {
+        this.isWorthKeeping = isWorthKeeping;
         this.config = config;
         this.lookMillis = lookMillis;
     }
@@ -97,6 +103,9 @@ final class LogRetention {
             return true;
         }
         long silent = silentMillis.merge(peer.peer(), lookMillis, Long::sum);
-        return silent <= config.logMillisKept();
+        return silent <= config.logMillisKept()
+                || (silent / PATIENCE_FACTOR <= config.logMillisKept()
+                        && (peer.match() > 0 ? peer.match() : peer.next() - 1) >= unneededIndex
+                        && isWorthKeeping.getAsBoolean());
     }
 }

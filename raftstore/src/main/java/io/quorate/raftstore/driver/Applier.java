@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -103,7 +104,12 @@ public final class Applier {
 
         /// Asks for a picture of the state, with the members of the group as of everything posted
         /// before.
-        record TakeSnapshot(Replica replica, Membership members) implements Work {}
+        record TakeSnapshot(
+                Replica replica,
+                Membership members,
+                long index,
+                Promise<Optional<SnapshotSource>> result)
+                implements Work {}
 
         /// Replaces the state by a snapshot. It takes its time, on a thread of its own; no other work
         /// for the replica comes before that is done.
@@ -227,7 +233,7 @@ public final class Applier {
             }
             case Work.TakeSnapshot take -> {
                 SnapshotSource source = take.replica().stateMachine().snapshot(take.members());
-                take.replica().loop().post(new LoopEvent.SnapshotTaken(take.replica(), source));
+                take.replica().loop().post(new LoopEvent.SnapshotTaken(take, source));
                 if (take.replica().loop().isStopped()) {
                     source.close();
                 }

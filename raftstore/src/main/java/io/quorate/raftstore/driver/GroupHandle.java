@@ -14,15 +14,22 @@ import io.quorate.raftstore.api.LeaderLease;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
+import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.liveness.Lease;
 import io.quorate.raftstore.placement.LocalGroup;
+import io.quorate.raftstore.wire.SnapshotOrder;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// What everybody but the loop sees of a replica. Its methods run on the caller's thread: they post to
 /// the loop, or look at what the loop left here.
 public final class GroupHandle implements LocalGroup {
+    private static final long COMMIT_POLL_NANOS = 20_000_000;
+    private static final int COMMIT_POLLS_MAX = 25;
+    private static final long SNAPSHOT_NANOS_MAX = 5_000_000_000L;
+
     private final Replica replica;
     private final RaftLoop loop;
     private final Env env;
@@ -97,6 +104,22 @@ public final class GroupHandle implements LocalGroup {
     @Override
     public @Nullable LeaderLease lease() {
         return lease;
+    }
+
+    /// A snapshot that meets the order; null if there is none soon. A follower hears of a commit within a few ticks.
+    public @Nullable SnapshotSource takeSnapshot(SnapshotOrder order) {
+        for (int polls = 0;
+                polls < COMMIT_POLLS_MAX
+                        && Math.max(applyingIndex, replica.appliedIndex()) < order.indexMin();
+                polls++) {
+            env.tasks().sleepNanos(COMMIT_POLL_NANOS);
+        }
+        Promise<Optional<SnapshotSource>> result = new Promise<>();
+        loop.post(new LoopEvent.SnapshotAsked(replica, order, result));
+        if (loop.isStopped() || result.await(env, SNAPSHOT_NANOS_MAX) == null) {
+            result.complete(Optional.empty());
+        }
+        return result.await().orElse(null);
     }
 
     /// Whether nobody else led a moment ago.

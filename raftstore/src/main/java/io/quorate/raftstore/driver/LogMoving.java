@@ -61,7 +61,7 @@ final class LogMoving {
         }
     }
 
-    private boolean isSmall() {
+    boolean isSmall() {
         return log.bytes() <= BYTES_MAX && log.lastIndex() - log.firstIndex() < ENTRIES_MAX;
     }
 }

@@ -13,9 +13,10 @@ import io.quorate.raftstore.log.LogRead;
 import io.quorate.raftstore.placement.ReplicaProgress;
 import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.GroupMessages;
+import io.quorate.raftstore.wire.SnapshotOrder;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /// What is posted to a [RaftLoop].
 public sealed interface LoopEvent {
@@ -54,11 +55,17 @@ public sealed interface LoopEvent {
     /// `durableIndex`.
     record Applied(Replica replica, long appliedIndex, long durableIndex) implements LoopEvent {}
 
-    /// The picture of the state that was asked for; null if there is none now.
-    record SnapshotTaken(Replica replica, @Nullable SnapshotSource source) implements LoopEvent {}
+    /// A transfer is about to begin.
+    record SnapshotAsked(
+            Replica replica, SnapshotOrder order, Promise<Optional<SnapshotSource>> result)
+            implements LoopEvent {}
+
+    record SnapshotTaken(Applier.Work.TakeSnapshot asked, SnapshotSource source)
+            implements LoopEvent {}
 
     /// Sending a snapshot ended.
-    record SnapshotSent(Replica replica, long peer, boolean received) implements LoopEvent {}
+    record SnapshotSent(Replica replica, SnapshotOrder order, boolean received)
+            implements LoopEvent {}
 
     /// All of a snapshot lies on this node's disk.
     record SnapshotArrived(GroupId group, Message.InstallSnapshot install) implements LoopEvent {}

@@ -15,6 +15,7 @@ import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -220,9 +221,12 @@ public final class RaftLoop {
                 applied.replica().applied(applied.appliedIndex(), applied.durableIndex());
                 touched(applied.replica());
             }
-            case LoopEvent.SnapshotTaken taken -> taken.replica().snapshotTaken(taken.source());
+            case LoopEvent.SnapshotTaken taken ->
+                    taken.asked().replica().outgoing().taken(taken.asked(), taken.source());
+            case LoopEvent.SnapshotAsked asked ->
+                    asked.replica().outgoing().take(asked.order(), asked.result());
             case LoopEvent.SnapshotSent sent -> {
-                sent.replica().snapshotSent(sent.peer(), sent.received());
+                sent.replica().outgoing().sent(sent.order(), sent.received());
                 touched(sent.replica());
             }
             case LoopEvent.SnapshotArrived arrived -> arrived(arrived);
@@ -434,9 +438,10 @@ public final class RaftLoop {
                     case LoopEvent.MembersAsked asked ->
                             asked.promise().complete(new ProposeResult.NotLeader(null));
                     case LoopEvent.SnapshotTaken taken ->
-                            taken.replica().snapshotTaken(taken.source());
+                            taken.asked().replica().outgoing().taken(taken.asked(), taken.source());
                     case LoopEvent.ProgressAsked asked -> asked.promise().complete(List.of());
                     case LoopEvent.CommitsAsked asked -> asked.durable().complete(false);
+                    case LoopEvent.SnapshotAsked asked -> asked.result().complete(Optional.empty());
                     case LoopEvent.TransferAsked _,
                             LoopEvent.TransferOffered _,
                             LoopEvent.EvictionAsked _,

@@ -13,7 +13,6 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotConfig;
-import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.compaction.LogCompaction;
 import io.quorate.raftstore.internal.DiskReserve;
@@ -35,13 +34,14 @@ import io.quorate.raftstore.raft.ready.RaftRole;
 import io.quorate.raftstore.raft.ready.ReadState;
 import io.quorate.raftstore.raft.ready.Ready;
 import io.quorate.raftstore.raft.ready.SoftState;
+import io.quorate.raftstore.snapshot.SnapshotDispatcher;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
-import io.quorate.raftstore.snapshot.SnapshotSender;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +82,8 @@ public final class Replica implements Comparable<Replica> {
     private final LogCompaction compaction;
     private final LogMoving moving;
     private final BulkTraffic bulk = new BulkTraffic();
-    private final ReplicaSnapshots snapshots;
+    private final ReplicaSnapshots snapshots = new ReplicaSnapshots();
+    private final OutgoingSnapshots outgoingSnapshots;
 
     /// The newest hard state that is not with the log writer. One that only tells of a higher commit
     /// index waits for the next write: nobody was promised anything of it. Not so where members changed:
@@ -152,7 +153,8 @@ public final class Replica implements Comparable<Replica> {
             StoreMetrics metrics,
             StoreLiveness liveness,
             SnapshotConfig config,
-            SnapshotSender sender,
+            SnapshotDispatcher snapshots,
+            BooleanSupplier hasLogRoom,
             SnapshotFiles files,
             DiskReserve reserve,
             long lookMillis,
@@ -181,9 +183,11 @@ public final class Replica implements Comparable<Replica> {
         this.raft = opening.raft();
         this.proposer = new Proposer(raft, around.metrics());
         this.membership = new ReplicaMembers(id, raft, around.env().network());
-        this.compaction = new LogCompaction(id, log, around.config(), around.lookMillis());
+        this.compaction =
+                new LogCompaction(
+                        id, log, around.config(), around.lookMillis(), this::isLogWorthKeeping);
         this.moving = new LogMoving(this, log);
-        this.snapshots = new ReplicaSnapshots(log);
+        this.outgoingSnapshots = new OutgoingSnapshots(this, raft, log, around);
         this.appliedIndex = opening.appliedIndex();
         this.givenIndex = opening.appliedIndex();
         this.endedToWrite = opening.reinstalled();
@@ -628,9 +632,7 @@ public final class Replica implements Comparable<Replica> {
             return;
         }
         membership.look(appliedIndex);
-        if (leadingTerm != 0) {
-            snapshots.look();
-        }
+
         long unneededBefore = compaction.unneededIndex();
         switch (compaction.look(raft.peers(), snapshots.isInstalling(), appliedIndex)) {
             case NOTHING -> {}
@@ -650,14 +652,24 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
-    /// A picture of the state that was asked for; null if there is none now.
-    void snapshotTaken(@Nullable SnapshotSource source) {
-        snapshots.taken(source, leadingTerm != 0);
+    OutgoingSnapshots outgoing() {
+        return outgoingSnapshots;
     }
 
-    /// A snapshot reached a member, or did not.
-    void snapshotSent(long peer, boolean received) {
-        raft.reportSnapshot(peer, received);
+    long givenIndex() {
+        return givenIndex;
+    }
+
+    /// Whether the state machine is neither being replaced nor destroyed.
+    boolean hasState() {
+        return leftIndex == 0 && !snapshots.isInstalling() && !membership.isNewcomer();
+    }
+
+    /// Whether a member that returns is better served by the log than by a snapshot, and the store can afford to keep it.
+    private boolean isLogWorthKeeping() {
+        return LogCompaction.isCheaperThanSnapshot(log.bytes(), stateMachine.lastMeasuredBytes())
+                && !around.reserve().isLow()
+                && (moving.isSmall() || around.hasLogRoom().getAsBoolean());
     }
 
     /// A whole snapshot lies here for this replica.
@@ -733,9 +745,7 @@ public final class Replica implements Comparable<Replica> {
         if (unwanted != null) {
             loop.drop(unwanted);
         }
-        if (snapshots.mustAsk()) {
-            loop.apply(new Applier.Work.TakeSnapshot(this, membership.members()));
-        }
+
         if (endedToWrite != null) {
             task.batch().endSnapshot(id, endedToWrite.index());
             task.releases().add(WriteTask.Release.ofEnd(this, endedToWrite));
@@ -777,13 +787,12 @@ public final class Replica implements Comparable<Replica> {
     public void close() {
         proposer.close();
         reads.close();
-        snapshots.drop();
     }
 
     private void handOn(Ready ready, WriteTask task) {
         for (Message message : ready.messages()) {
             if (message instanceof Message.InstallSnapshot install) {
-                send(install);
+                outgoingSnapshots.order(install);
             } else {
                 loop.pacer().add(this, membership.members(), message, ready.messages());
             }
@@ -802,26 +811,6 @@ public final class Replica implements Comparable<Replica> {
         if (soft != null && soft.role() != RaftRole.LEADER) {
             follow();
         }
-    }
-
-    private void send(Message.InstallSnapshot install) {
-        around.sender()
-                .start(
-                        new SnapshotSender.Transfer(
-                                id,
-                                install,
-                                snapshots.promisedFor(install),
-                                () -> isLeading(install.term()),
-                                received ->
-                                        loop.post(
-                                                new LoopEvent.SnapshotSent(
-                                                        this, install.to(), received))));
-    }
-
-    /// For any thread.
-    private boolean isLeading(long term) {
-        GroupStatus status = handle.status();
-        return status.leading() && status.term() == term;
     }
 
     private void handToWriter(Ready ready, WriteTask task) {
@@ -936,7 +925,7 @@ public final class Replica implements Comparable<Replica> {
             leadershipUntold = false;
             proposer.abandon();
             reads.abandon(leader());
-            snapshots.drop();
+
             membership.follow();
         }
         if (snapshots.isInstalling()) {

@@ -122,6 +122,11 @@ public final class StoreThreads {
         return busiestNanos;
     }
 
+    /// Whether installations wait for a thread.
+    public boolean hasInstallBacklog() {
+        return installers.isBacklogged();
+    }
+
     /// Stops the threads, in the order in which work flows through them.
     public void close() {
         loops.forEach(RaftLoop::stop);

@@ -65,6 +65,15 @@ final class Workers {
         }
     }
 
+    boolean isBacklogged() {
+        lock.lock();
+        try {
+            return queue.size() + runningSinceNanos.size() > threadsMax;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Passes the probe as soon as no task is stuck.
     void probe(Probe probe) {
         lock.lock();

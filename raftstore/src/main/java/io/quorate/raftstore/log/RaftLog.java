@@ -528,7 +528,8 @@ public final class RaftLog implements Closeable {
         env.disk().syncDirectory(LogFormat.DIRECTORY);
     }
 
-    private long bytes() {
+    /// The size of all segments. For any thread.
+    public long bytes() {
         long bytes = 0;
         for (Segment segment : segments.values()) {
             bytes += segment.filled();

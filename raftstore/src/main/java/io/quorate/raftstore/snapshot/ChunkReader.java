@@ -3,6 +3,7 @@ package io.quorate.raftstore.snapshot;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
 import io.quorate.raftstore.api.SnapshotSource;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ final class ChunkReader implements AutoCloseable {
 
     /// The chunk after the last one; null at the end.
     @Nullable ByteSlice next() {
-        ByteWriter chunk = new ByteWriter(chunkBytes);
+        ByteWriter chunk = new ByteWriter(chunkBytes + chunkBytes / 8);
         while (chunk.length() < chunkBytes) {
             ByteSlice piece = content.next();
             if (piece == null) {
@@ -34,6 +35,7 @@ final class ChunkReader implements AutoCloseable {
             }
             Check.that(!piece.isEmpty(), "a piece of a snapshot holds something");
             chunk.putRaw(piece);
+            Cancellation.check();
         }
         offset += chunk.length();
         return chunk.length() == 0 ? null : chunk.toSlice();

@@ -73,6 +73,15 @@ final class SnapshotFile implements Closeable {
 
     /// Finds what there is of a file; null if not even its head is whole.
     static @Nullable SnapshotFile find(DiskFile file) throws IOException {
+        SnapshotFile found = findHead(file);
+        if (found != null) {
+            found.skipWholeChunks();
+        }
+        return found;
+    }
+
+    /// As [#find], for reading only: it does not look for the end.
+    static @Nullable SnapshotFile findHead(DiskFile file) throws IOException {
         ByteSlice body = frame(file, 0, HEAD_BYTES_MAX);
         if (body == null || checksum(body) != checksumAt(file, 0)) {
             return null;
@@ -88,9 +97,7 @@ final class SnapshotFile implements Closeable {
         Key key = new Key(new GroupId(in.getVarLong()), in.getVarLong(), in.getVarLong());
         Head head = new Head(key, Membership.CODEC.read(in), in.getBytes());
         in.expectEnd();
-        SnapshotFile found = new SnapshotFile(file, head, FRAME_HEAD_BYTES + (long) body.length());
-        found.skipWholeChunks();
-        return found;
+        return new SnapshotFile(file, head, FRAME_HEAD_BYTES + (long) body.length());
     }
 
     Head head() {

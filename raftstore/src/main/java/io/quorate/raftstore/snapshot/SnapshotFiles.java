@@ -50,7 +50,7 @@ public final class SnapshotFiles {
                 throw damaged(path, "is gone");
             }
             DiskFile file = disk.open(path);
-            SnapshotFile found = SnapshotFile.find(file);
+            SnapshotFile found = SnapshotFile.findHead(file);
             if (found == null || !found.head().key().equals(key)) {
                 file.close();
                 throw damaged(path, "has no head");
@@ -71,6 +71,10 @@ public final class SnapshotFiles {
         } catch (IOException e) {
             throw failed(path(key, WHOLE), e);
         }
+    }
+
+    void deletePart(Key key) throws IOException {
+        disk.delete(path(key, PART));
     }
 
     /// Opens what there is of a snapshot, or begins it. Parts of other snapshots of the group are of

@@ -1,12 +1,15 @@
 package io.quorate.raftstore.snapshot;
 
+import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Network;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.wire.SnapshotReply;
 import io.quorate.raftstore.wire.SnapshotRequest;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
+import io.quorate.raftstore.wire.TransferStep;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +25,13 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotReceiver {
     private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
 
-    private static final long IDLE_NANOS_MAX = 60_000_000_000L;
+    private static final long IDLE_NANOS_MAX = 20_000_000_000L;
+
+    /// For so long after an urgent offer found no room, other offers get none either.
+    private static final long URGENT_NANOS = 1_000_000_000L;
+
+    /// The transfer of the requests from before cluster version 4.
+    private static final long UNNAMED = 0;
 
     /// A leader offers a refused snapshot again at once, and its size shows only as it arrives.
     private static final long NO_ROOM_PAUSE_NANOS = 10_000_000_000L;
@@ -39,6 +48,9 @@ public final class SnapshotReceiver {
     /// Guarded by `lock`.
     private final TreeMap<GroupId, Reception> receptions = new TreeMap<>();
 
+    /// Guarded by `lock`.
+    private long urgentUntilNanos;
+
     /// When a snapshot of each group last proved too large for the disk.
     private final Map<GroupId, Long> tooLargeAtNanos = new ConcurrentSkipListMap<>();
 
@@ -50,6 +62,9 @@ public final class SnapshotReceiver {
         /// Whether the disk has room for a snapshot of at least this size.
         boolean hasRoomFor(long bytes);
 
+        /// Whether snapshots arrive faster than they are installed.
+        boolean isBacklogged();
+
         /// It is whole, as [SnapshotFiles#whole] from now on.
         void arrived(GroupId group, Message.InstallSnapshot install);
     }
@@ -58,13 +73,19 @@ public final class SnapshotReceiver {
     private static final class Reception {
         private final ReentrantLock turn = new ReentrantLock();
         private final Key key;
+        private final long transfer;
         private final Message.InstallSnapshot install;
         private final SnapshotFile file;
         private volatile boolean ended;
         private volatile long usedAtNanos;
 
         private Reception(
-                Key key, Message.InstallSnapshot install, SnapshotFile file, long nowNanos) {
+                long transfer,
+                Key key,
+                Message.InstallSnapshot install,
+                SnapshotFile file,
+                long nowNanos) {
+            this.transfer = transfer;
             this.usedAtNanos = nowNanos;
             this.key = key;
             this.install = install;
@@ -79,13 +100,21 @@ public final class SnapshotReceiver {
         this.damagedChunks =
                 env.metrics().counter("quorate_raftstore_snapshot_damaged_chunks_total");
         this.inbox = inbox;
+        this.urgentUntilNanos = env.clock().nanos();
     }
 
     public SnapshotReply handle(SnapshotRequest request) {
-        return switch (request) {
-            case SnapshotRequest.Offer offer -> offered(offer);
-            case SnapshotRequest.Chunk chunk -> came(chunk);
-            case SnapshotRequest.Finish finish -> finished(finish);
+        SnapshotReply reply = handle(new TransferStep(UNNAMED, true, request));
+        return reply instanceof SnapshotReply.Busy
+                ? new SnapshotReply.Refused("too many snapshots come in already")
+                : reply;
+    }
+
+    public SnapshotReply handle(TransferStep step) {
+        return switch (step.request()) {
+            case SnapshotRequest.Offer offer -> offered(offer, step.transfer(), step.isUrgent());
+            case SnapshotRequest.Chunk chunk -> came(chunk, step.transfer());
+            case SnapshotRequest.Finish finish -> finished(finish, step.transfer());
         };
     }
 
@@ -99,7 +128,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    private SnapshotReply offered(SnapshotRequest.Offer offer) {
+    private SnapshotReply offered(SnapshotRequest.Offer offer, long transfer, boolean isUrgent) {
         SnapshotReply verdict = inbox.judge(offer.group(), offer.install());
         if (verdict != null) {
             return verdict;
@@ -116,13 +145,20 @@ public final class SnapshotReceiver {
         lock.lock();
         try {
             Reception current = receptions.get(key.group());
-            if (current != null && current.key.equals(key) && !current.ended) {
+            if (current != null
+                    && current.key.equals(key)
+                    && current.transfer == transfer
+                    && !current.ended) {
                 return new SnapshotReply.Continue(current.file.offset());
             }
             end(receptions.remove(key.group()));
             dropIdle();
-            if (receptions.size() >= receptionsMax) {
-                return new SnapshotReply.Refused("too many snapshots come in already");
+            if (!key.group().equals(GroupId.ORACLE) && !admits(isUrgent)) {
+                return new SnapshotReply.Busy();
+            }
+            if (transfer != UNNAMED || (current != null && current.transfer != UNNAMED)) {
+                // Another transfer's chunks would not fit to this one's.
+                files.deletePart(key);
             }
             SnapshotFile file =
                     files.part(
@@ -131,7 +167,8 @@ public final class SnapshotReceiver {
                                     ConfStates.of(offer.install().snapshot().confState()),
                                     offer.install().snapshot().data()));
             receptions.put(
-                    key.group(), new Reception(key, offer.install(), file, env.clock().nanos()));
+                    key.group(),
+                    new Reception(transfer, key, offer.install(), file, env.clock().nanos()));
             log.info("snapshot offered key={} has={}", key, file.offset());
             return new SnapshotReply.Continue(file.offset());
         } catch (IOException | CorruptBytes e) {
@@ -143,9 +180,30 @@ public final class SnapshotReceiver {
         }
     }
 
-    private SnapshotReply came(SnapshotRequest.Chunk chunk) {
+    private boolean admits(boolean isUrgent) {
+        long now = env.clock().nanos();
+        boolean isFull = receptions.size() >= receptionsMax || inbox.isBacklogged();
+        if (isFull && isUrgent) {
+            urgentUntilNanos = now + URGENT_NANOS;
+        }
+        return !isFull && (isUrgent || now - urgentUntilNanos >= 0);
+    }
+
+    /// A frame that does not decompress is left as it is, and fails its checksum.
+    private static SnapshotRequest.Chunk decompressed(SnapshotRequest.Chunk chunk) {
+        try {
+            return chunk.withData(
+                    BlockCompression.decompress(chunk.data(), Network.PAYLOAD_BYTES_MAX));
+        } catch (CorruptBytes damaged) {
+            return chunk;
+        }
+    }
+
+    private SnapshotReply came(SnapshotRequest.Chunk sent, long transfer) {
+        SnapshotRequest.Chunk chunk = transfer == UNNAMED ? sent : decompressed(sent);
         return inTurn(
                 chunk.key(),
+                transfer,
                 reception -> {
                     SnapshotFile file = reception.file;
                     if (!inbox.hasRoomFor(file.offset() + chunk.data().length())) {
@@ -163,9 +221,10 @@ public final class SnapshotReceiver {
                 });
     }
 
-    private SnapshotReply finished(SnapshotRequest.Finish finish) {
+    private SnapshotReply finished(SnapshotRequest.Finish finish, long transfer) {
         return inTurn(
                 finish.key(),
+                transfer,
                 reception -> {
                     if (finish.bytes() != reception.file.offset()) {
                         return new SnapshotReply.Continue(reception.file.offset());
@@ -173,6 +232,8 @@ public final class SnapshotReceiver {
                     // The replica and its neighbours may have changed since the offer.
                     SnapshotReply verdict = inbox.judge(reception.key.group(), reception.install);
                     if (verdict != null) {
+                        end(reception);
+                        files.deletePart(reception.key);
                         return verdict;
                     }
                     reception.file.end();
@@ -188,7 +249,7 @@ public final class SnapshotReceiver {
         SnapshotReply run(Reception reception) throws IOException;
     }
 
-    private SnapshotReply inTurn(Key key, Step step) {
+    private SnapshotReply inTurn(Key key, long transfer, Step step) {
         Reception reception;
         lock.lock();
         try {
@@ -196,7 +257,7 @@ public final class SnapshotReceiver {
         } finally {
             lock.unlock();
         }
-        if (reception == null || !reception.key.equals(key)) {
+        if (reception == null || !reception.key.equals(key) || reception.transfer != transfer) {
             return new SnapshotReply.Refused("this snapshot was not offered");
         }
         SnapshotReply reply = step(reception, step);

@@ -1,157 +1,171 @@
 package io.quorate.raftstore.snapshot;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.BlockCompression;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
-import io.quorate.common.env.NodeId;
-import io.quorate.raftstore.api.GroupId;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.raft.message.Message;
+import io.quorate.raftstore.raft.message.Snapshot;
+import io.quorate.raftstore.wire.SnapshotOrder;
+import io.quorate.raftstore.wire.SnapshotOrder.Status;
 import io.quorate.raftstore.wire.SnapshotReply;
 import io.quorate.raftstore.wire.SnapshotRequest;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.quorate.raftstore.wire.TransferStep;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends snapshots to other stores, each on a virtual thread of its own, all at one rate.
-public final class SnapshotSender {
+/// Sends this store's snapshots, on the callers' threads and all within one rate.
+final class SnapshotSender {
     private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
     private static final long ANSWER_NANOS_MAX = 5_000_000_000L;
     private static final long RETRY_NANOS = 200_000_000L;
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
+    /// A chunk has the time to cross a link of 100 kB/s.
+    private static final long NANOS_PER_BYTE_MAX = 10_000;
+
     private final Env env;
     private final SnapshotConfig config;
     private final TokenBucket bucket;
-    private final AtomicInteger underWay = new AtomicInteger();
-    private volatile boolean closed;
     private final LongAdder sentBytes;
     private final LongAdder resumed;
 
-    /// One snapshot to one store. `source` is closed at the end.
-    ///
-    /// @param wanted asked between chunks; once it is false there is no point in going on
-    /// @param outcome told at the end, whatever it is, on a thread of the sender's
-    public record Transfer(
-            GroupId group,
-            Message.InstallSnapshot install,
-            SnapshotSource source,
-            BooleanSupplier wanted,
-            Outcome outcome) {}
-
-    /// Takes how a transfer ended.
-    public interface Outcome {
-        void ended(boolean received);
-    }
-
-    public SnapshotSender(Env env, SnapshotConfig config) {
+    /// @param bytesPerSecond before compression
+    SnapshotSender(Env env, SnapshotConfig config, LongSupplier bytesPerSecond) {
         this.env = env;
         this.config = config;
-        this.bucket = new TokenBucket(env, config.bytesPerSecond());
+        this.bucket = new TokenBucket(env, bytesPerSecond);
         this.sentBytes = env.metrics().counter("quorate_raftstore_snapshot_sent_bytes_total");
         this.resumed = env.metrics().counter("quorate_raftstore_snapshot_resumed_total");
     }
 
-    /// Begins a transfer. One too many fails at once: the leader will ask again.
-    public void start(Transfer transfer) {
-        if (underWay.incrementAndGet() > config.transfersMax()) {
-            end(transfer, false);
-            return;
+    /// @param wanted asked between chunks
+    Status send(SnapshotOrder order, SnapshotSource source, BooleanSupplier wanted) {
+        try (ChunkReader chunks = new ChunkReader(source, config.chunkBytes())) {
+            // A thread yields the CPU only under a cancellation.
+            return new Cancellation()
+                    .call(env, () -> new Transfer(order, source, chunks).run(wanted));
         }
-        env.tasks()
-                .start(
-                        "send-snapshot-" + transfer.group(),
-                        () -> {
-                            boolean received = false;
-                            try {
-                                received = new Course(transfer).run();
-                            } finally {
-                                end(transfer, received);
-                            }
-                        });
     }
 
-    /// Ends all transfers, soon.
-    public void close() {
-        closed = true;
-    }
-
-    private void end(Transfer transfer, boolean received) {
-        underWay.decrementAndGet();
-        transfer.source().close();
-        transfer.outcome().ended(received);
-    }
-
-    /// One transfer under way.
-    private final class Course {
-        private final Transfer transfer;
+    private final class Transfer {
+        private final SnapshotOrder order;
+        private final ChunkReader chunks;
         private final SnapshotRequest.Offer offer;
-        private final NodeId to;
-        private final long deadlineNanos;
+        private final boolean usesSteps = ClusterFeature.SNAPSHOT_TRANSFERS.isActive(env);
+        private final long id = env.random().nextLong() | 1;
 
-        Course(Transfer transfer) {
-            this.transfer = transfer;
-            this.offer = new SnapshotRequest.Offer(transfer.group(), transfer.install());
-            this.to = new NodeId(Math.toIntExact(transfer.install().to()));
-            this.deadlineNanos = env.clock().nanos() + config.sendMillisMax() * NANOS_PER_MILLI;
+        /// What the receiver last confirmed; negative until it accepts the offer.
+        private long confirmed = -1;
+
+        private long progressNanos = env.clock().nanos();
+
+        Transfer(SnapshotOrder order, SnapshotSource source, ChunkReader chunks) {
+            this.order = order;
+            this.chunks = chunks;
+            Snapshot snapshot =
+                    new Snapshot(
+                            source.index(),
+                            source.term(),
+                            ConfStates.toCore(source.members()),
+                            source.label());
+            offer =
+                    new SnapshotRequest.Offer(
+                            order.group(),
+                            new Message.InstallSnapshot(
+                                    order.leader().value(),
+                                    order.to().value(),
+                                    order.term(),
+                                    snapshot));
         }
 
-        boolean run() {
-            try (ChunkReader chunks = new ChunkReader(transfer.source(), config.chunkBytes())) {
-                SnapshotRequest request = offer;
-                while (isWorthIt()) {
-                    switch (env.network()
-                            .call(to, SnapshotRequest.SERVICE, request, ANSWER_NANOS_MAX)) {
-                        case CallResult.Answered<SnapshotReply>(SnapshotReply.Received _) -> {
-                            log.info("snapshot received key={} to={}", offer.key(), to);
-                            return true;
+        Status run(BooleanSupplier wanted) {
+            SnapshotRequest request = offer;
+            while (wanted.getAsBoolean()
+                    && env.clock().nanos() - progressNanos
+                            < config.sendMillisMax() * NANOS_PER_MILLI) {
+                switch (call(request)) {
+                    case SnapshotReply.Received _ -> {
+                        log.info("snapshot received key={} to={}", offer.key(), order.to());
+                        return Status.RECEIVED;
+                    }
+                    case SnapshotReply.Refused(String why) -> {
+                        log.info(
+                                "snapshot refused key={} to={} why={}",
+                                offer.key(),
+                                order.to(),
+                                why);
+                        return Status.REFUSED;
+                    }
+                    case SnapshotReply.Continue(long offset) -> {
+                        if (!chunks.goTo(offset)) {
+                            return Status.FAILED;
                         }
-                        case CallResult.Answered<SnapshotReply>(SnapshotReply.Refused refused) -> {
-                            log.info(
-                                    "snapshot refused key={} to={} why={}",
-                                    offer.key(),
-                                    to,
-                                    refused.why());
-                            return false;
+                        request = next();
+                        if (offset > confirmed) {
+                            progressNanos = env.clock().nanos();
                         }
-                        case CallResult.Answered<SnapshotReply>(
-                                        SnapshotReply.Continue(long offset)) -> {
-                            if (!chunks.goTo(offset)) {
-                                return false;
-                            }
-                            request = next(chunks);
+                        confirmed = offset;
+                    }
+                    case SnapshotReply.Busy _ -> env.tasks().sleepNanos(RETRY_NANOS);
+                    case null -> {
+                        if (confirmed < 0) {
+                            return Status.FAILED;
                         }
-                        case CallResult.NotSent<SnapshotReply> _,
-                                CallResult.NoAnswer<SnapshotReply> _ -> {
-                            // What it has by now only the receiver knows.
-                            resumed.increment();
-                            request = offer;
-                            env.tasks().sleepNanos(RETRY_NANOS);
-                        }
+                        // Only the receiver knows what it has by now.
+                        resumed.increment();
+                        request = offer;
+                        env.tasks().sleepNanos(RETRY_NANOS);
                     }
                 }
-                return false;
             }
+            return Status.FAILED;
         }
 
-        private boolean isWorthIt() {
-            return !closed
-                    && transfer.wanted().getAsBoolean()
-                    && env.clock().nanos() < deadlineNanos;
+        private @Nullable SnapshotReply call(SnapshotRequest request) {
+            long timeoutNanos =
+                    request instanceof SnapshotRequest.Chunk chunk
+                            ? ANSWER_NANOS_MAX + chunk.data().length() * NANOS_PER_BYTE_MAX
+                            : ANSWER_NANOS_MAX;
+            CallResult<SnapshotReply> result =
+                    usesSteps
+                            ? env.network()
+                                    .call(
+                                            order.to(),
+                                            TransferStep.SERVICE,
+                                            new TransferStep(id, order.isUrgent(), request),
+                                            timeoutNanos)
+                            : env.network()
+                                    .call(
+                                            order.to(),
+                                            SnapshotRequest.SERVICE,
+                                            request,
+                                            timeoutNanos);
+            return result instanceof CallResult.Answered<SnapshotReply>(SnapshotReply reply)
+                    ? reply
+                    : null;
         }
 
-        private SnapshotRequest next(ChunkReader chunks) {
+        private SnapshotRequest next() {
             long offset = chunks.offset();
             ByteSlice data = chunks.next();
             if (data == null) {
                 return new SnapshotRequest.Finish(offer.key(), offset);
             }
             bucket.take(data.length());
-            sentBytes.add(data.length());
-            return SnapshotRequest.Chunk.of(offer.key(), offset, data);
+            SnapshotRequest.Chunk plain = SnapshotRequest.Chunk.of(offer.key(), offset, data);
+            SnapshotRequest.Chunk chunk =
+                    usesSteps ? plain.withData(BlockCompression.compress(data)) : plain;
+            sentBytes.add(chunk.data().length());
+            return chunk;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.raftstore.snapshot;
 
 import io.quorate.common.env.Env;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 
 /// Lets so many bytes a second pass, and a second's worth at once after a pause. Safe for several
 /// threads, which get their turns in the order in which they came.
@@ -9,16 +10,16 @@ final class TokenBucket {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final Env env;
-    private final double bytesPerNano;
+    private final LongSupplier bytesPerSecond;
     private final long burstNanos;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// When everything let through so far has passed at the rate. Guarded by `lock`.
     private long paidUntilNanos;
 
-    TokenBucket(Env env, long bytesPerSecond) {
+    TokenBucket(Env env, LongSupplier bytesPerSecond) {
         this.env = env;
-        this.bytesPerNano = bytesPerSecond / NANOS_PER_SECOND;
+        this.bytesPerSecond = bytesPerSecond;
         this.burstNanos = (long) NANOS_PER_SECOND;
         this.paidUntilNanos = env.clock().nanos() - burstNanos;
     }
@@ -39,7 +40,7 @@ final class TokenBucket {
                 paidUntilNanos = now - burstNanos;
             }
             long waitNanos = paidUntilNanos - now;
-            paidUntilNanos += (long) (bytes / bytesPerNano);
+            paidUntilNanos += (long) (bytes * NANOS_PER_SECOND / bytesPerSecond.getAsLong());
             return waitNanos;
         } finally {
             lock.unlock();

@@ -15,4 +15,8 @@ public sealed interface SnapshotReply {
     /// Not now. The sender gives up; the leader tries again if there is still need.
     @Tag(3)
     record Refused(String why) implements SnapshotReply {}
+
+    /// Other snapshots come first: offer again soon. Only in reply to a [TransferStep].
+    @Tag(4)
+    record Busy() implements SnapshotReply {}
 }

@@ -47,6 +47,11 @@ public sealed interface SnapshotRequest {
             return new Chunk(key, offset, checksumOf(key, offset, data), data);
         }
 
+        /// With another encoding of the data, and the same checksum.
+        public Chunk withData(ByteSlice encoded) {
+            return new Chunk(key, offset, checksum, encoded);
+        }
+
         public boolean isWhole() {
             return checksum == checksumOf(key, offset, data);
         }

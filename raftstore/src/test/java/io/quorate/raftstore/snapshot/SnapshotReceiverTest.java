@@ -3,6 +3,7 @@ package io.quorate.raftstore.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.SnapshotSource;
@@ -13,6 +14,7 @@ import io.quorate.raftstore.wire.SnapshotReply;
 import io.quorate.raftstore.wire.SnapshotRequest;
 import io.quorate.raftstore.wire.SnapshotRequest.Chunk;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
+import io.quorate.raftstore.wire.TransferStep;
 import io.quorate.sim.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +103,44 @@ class SnapshotReceiverTest {
                 .isEqualTo(new SnapshotReply.Continue(3));
     }
 
+    @Test
+    void chunksOfTwoTransfersOfOneEntryAreNeverMixed() {
+        SnapshotRequest offer = new SnapshotRequest.Offer(KEY.group(), INSTALL);
+        ByteSlice data = ByteSlice.utf8("one");
+        Chunk chunk = Chunk.of(KEY, 0, data).withData(BlockCompression.compress(data));
+        step(1, offer);
+        assertThat(step(1, chunk.withData(ByteSlice.utf8("no frame"))))
+                .isEqualTo(new SnapshotReply.Continue(0));
+        step(1, chunk);
+        assertThat(step(1, offer)).isEqualTo(new SnapshotReply.Continue(3));
+        assertThat(step(2, offer)).isEqualTo(new SnapshotReply.Continue(0));
+        assertThat(step(1, chunk)).isInstanceOf(SnapshotReply.Refused.class);
+        assertThat(step(1, new SnapshotRequest.Finish(KEY, 0)))
+                .isInstanceOf(SnapshotReply.Refused.class);
+    }
+
+    @Test
+    void anUrgentOfferGetsTheNextFreeSlot() {
+        for (int group = 7; group < 11; group++) {
+            assertThat(offer(group, false)).isEqualTo(new SnapshotReply.Continue(0));
+        }
+        assertThat(offer(20, true)).isEqualTo(new SnapshotReply.Busy());
+        step(1, new SnapshotRequest.Finish(KEY, 0));
+        assertThat(offer(21, false)).isEqualTo(new SnapshotReply.Busy());
+        assertThat(offer(20, true)).isEqualTo(new SnapshotReply.Continue(0));
+        assertThat(offer(GroupId.ORACLE.value(), false)).isEqualTo(new SnapshotReply.Continue(0));
+    }
+
+    private SnapshotReply offer(long group, boolean isUrgent) {
+        return receiver.handle(
+                new TransferStep(
+                        1, isUrgent, new SnapshotRequest.Offer(new GroupId(group), INSTALL)));
+    }
+
+    private SnapshotReply step(long transfer, SnapshotRequest request) {
+        return receiver.handle(new TransferStep(transfer, false, request));
+    }
+
     private SnapshotReply handle(SnapshotRequest request) {
         return receiver.handle(request);
     }
@@ -120,6 +160,11 @@ class SnapshotReceiverTest {
                     @Override
                     public boolean hasRoomFor(long bytes) {
                         return true;
+                    }
+
+                    @Override
+                    public boolean isBacklogged() {
+                        return false;
                     }
 
                     @Override

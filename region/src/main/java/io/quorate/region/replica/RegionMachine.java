@@ -322,6 +322,11 @@ final class RegionMachine implements StateMachine {
     }
 
     @Override
+    public long lastMeasuredBytes() {
+        return size.lastMeasured();
+    }
+
+    @Override
     public @Nullable GroupId mergePartner() {
         RegionId wanted = partner;
         return wanted == null ? null : wanted.group();

@@ -42,8 +42,8 @@ public final class RegionSize {
     /// The bytes that sweeps have removed since `removals` last rose.
     private final AtomicLong swept = new AtomicLong();
 
-    /// Owned by the thread that calls [#splitKeys].
-    private @Nullable Measure measure;
+    /// Written by the thread that calls [#splitKeys].
+    private volatile @Nullable Measure measure;
 
     /// The last result of [#bytes].
     private volatile @Nullable Measure counted;
@@ -99,6 +99,12 @@ public final class RegionSize {
                 ? (long) VersionKey.encode(key, lock.start()).length()
                         + WriteRecord.committing(lock).encode().length()
                 : 0;
+    }
+
+    /// The size as [#splitKeys] last found it, and what was written since. Does not touch the engine.
+    public long lastMeasured() {
+        Measure known = measure;
+        return known == null ? 0 : known.bytes() + written.get() - known.written();
     }
 
     public void grew(long bytes) {

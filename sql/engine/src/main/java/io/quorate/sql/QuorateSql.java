@@ -361,6 +361,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         }
     }
 
+    /// The setting `replica_copy_rate`.
+    public long replicaCopyBytesPerSecond() {
+        return ClusterSettings.replicaCopyBytesPerSecond(schemas.leases().current());
+    }
+
     /// What the tables ask of placement; null until this node has loaded a schema.
     public @Nullable ReplicaPolicy replicaPolicy() {
         Catalog catalog = schemas.leases().current();

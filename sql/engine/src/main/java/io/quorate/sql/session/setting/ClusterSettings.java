@@ -20,13 +20,19 @@ public final class ClusterSettings {
     private static final NumberRule AGE =
             new NumberRule(true, "s", AgeLimit.SECONDS_MIN, 365 * 86_400);
 
+    private static final String COPY_RATE = "replica_copy_rate";
+    private static final long COPY_MEGABYTES_DEFAULT = 64;
+    private static final NumberRule RATE = new NumberRule(true, "MB", 1, 1 << 20);
+
     /// By lower-case name.
     static final Map<String, SettingDefinition> ALL =
             Map.of(
                     HISTORY_RETENTION,
                     define(HISTORY_RETENTION, "10min", RETENTION),
                     AgeLimit.SETTING,
-                    define(AgeLimit.SETTING, "1d", AGE));
+                    define(AgeLimit.SETTING, "1d", AGE),
+                    COPY_RATE,
+                    define(COPY_RATE, COPY_MEGABYTES_DEFAULT + "MB", RATE));
 
     private ClusterSettings() {}
 
@@ -64,6 +70,14 @@ public final class ClusterSettings {
     public static long transactionAgeSecondsMax(@Nullable Catalog catalog) {
         String value = catalog == null ? null : catalog.settings().get(AgeLimit.SETTING);
         return value == null ? AgeLimit.DEFAULT_SECONDS : AGE.amount(value);
+    }
+
+    /// How fast a node sends snapshots.
+    ///
+    /// @param catalog null before the node has read one
+    public static long replicaCopyBytesPerSecond(@Nullable Catalog catalog) {
+        String value = catalog == null ? null : catalog.settings().get(COPY_RATE);
+        return (value == null ? COPY_MEGABYTES_DEFAULT : RATE.amount(value)) << 20;
     }
 
     /// For how long old versions are to be kept; 0 if that is left to the collector's default.
