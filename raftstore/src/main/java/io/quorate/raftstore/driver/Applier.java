@@ -36,6 +36,12 @@ public final class Applier {
     /// So many bytes of one group's entries are slow work.
     private static final long SLOW_BYTES = 128 << 10;
 
+    /// A backlog is applied in steps of about this length, so that the probe can tell an overloaded store from a stuck one.
+    private static final long STEP_NANOS = 50_000_000;
+
+    private static final int STEP_ENTRIES_MIN = 8;
+    private static final int STEP_ENTRIES_MAX = 4_096;
+
     private static final String FAILURE =
             "a state machine failed: its state is not known to be right any more";
 
@@ -48,6 +54,9 @@ public final class Applier {
     private final BusyTime busy = new BusyTime();
     private final Queue<Probe> probes = new ConcurrentLinkedQueue<>();
     private boolean stopping;
+
+    /// Follows the speed of recent steps, downwards at once.
+    private int entriesPerStep = STEP_ENTRIES_MAX;
 
     /// The groups whose entries a worker is applying, with the work that has arrived since.
     private final Map<Replica, List<Work>> suspended = new LinkedHashMap<>();
@@ -267,7 +276,32 @@ public final class Applier {
             suspended.put(replica, new ArrayList<>());
             slowAppliers.submit(() -> applyAside(replica, tasks));
         } else {
-            apply(replica, tasks);
+            applyInSteps(replica, joined(replica, tasks));
+        }
+    }
+
+    private void applyInSteps(Replica replica, Work.Apply all) {
+        int total = all.entries().size();
+        for (int from = 0; from < total; ) {
+            int count = Math.min(entriesPerStep, total - from);
+            apply(
+                    count == total
+                            ? all
+                            : new Work.Apply(
+                                    replica,
+                                    all.entries().subList(from, from + count),
+                                    all.promises().subList(from, from + count),
+                                    all.awaited()));
+            long nanos = Math.max(1, busy.stepNanos(env.clock().nanos()));
+            entriesPerStep =
+                    Math.clamp(
+                            count * STEP_NANOS / nanos,
+                            STEP_ENTRIES_MIN,
+                            Math.min(entriesPerStep + count, STEP_ENTRIES_MAX));
+            from += count;
+            if (from < total) {
+                beginStep();
+            }
         }
     }
 
@@ -286,7 +320,7 @@ public final class Applier {
 
     private void applyAside(Replica replica, List<Work.Apply> tasks) {
         try {
-            apply(replica, tasks);
+            apply(joined(replica, tasks));
         } catch (RuntimeException | Error e) {
             mailbox.post(new Event.Abort());
             env.halt(FAILURE, e);
@@ -295,14 +329,24 @@ public final class Applier {
         mailbox.post(new Event.Resume(replica));
     }
 
-    private static void apply(Replica replica, List<Work.Apply> tasks) {
-        List<CommittedEntry> entries = tasks.getFirst().entries();
-        if (tasks.size() > 1) {
-            entries = new ArrayList<>();
-            for (Work.Apply task : tasks) {
-                entries.addAll(task.entries());
-            }
+    private static Work.Apply joined(Replica replica, List<Work.Apply> tasks) {
+        if (tasks.size() == 1) {
+            return tasks.getFirst();
         }
+        List<CommittedEntry> entries = new ArrayList<>();
+        List<@Nullable Promise<ProposeResult>> promises = new ArrayList<>();
+        boolean awaited = false;
+        for (Work.Apply task : tasks) {
+            entries.addAll(task.entries());
+            promises.addAll(task.promises());
+            awaited |= task.awaited();
+        }
+        return new Work.Apply(replica, entries, promises, awaited);
+    }
+
+    private static void apply(Work.Apply task) {
+        Replica replica = task.replica();
+        List<CommittedEntry> entries = task.entries();
         List<Object> results = replica.stateMachine().apply(entries);
         Check.that(
                 results.size() == entries.size(),
@@ -311,18 +355,15 @@ public final class Applier {
                 entries.size());
         replica.appliedTo(entries.getLast().index());
         int place = 0;
-        for (Work.Apply task : tasks) {
-            for (@Nullable Promise<ProposeResult> promise : task.promises()) {
-                if (promise != null) {
-                    CommittedEntry entry = entries.get(place);
-                    promise.complete(
-                            new ProposeResult.Applied(
-                                    entry.index(), entry.term(), results.get(place)));
-                }
-                place++;
+        for (@Nullable Promise<ProposeResult> promise : task.promises()) {
+            if (promise != null) {
+                CommittedEntry entry = entries.get(place);
+                promise.complete(
+                        new ProposeResult.Applied(entry.index(), entry.term(), results.get(place)));
             }
+            place++;
         }
-        if (tasks.stream().anyMatch(Work.Apply::awaited)) {
+        if (task.awaited()) {
             report(replica);
         } else {
             replica.loop().leave(progressOf(replica));
