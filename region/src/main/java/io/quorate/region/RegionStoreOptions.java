@@ -22,8 +22,14 @@ public record RegionStoreOptions(
     ///
     /// @param nodes how many share the process, and so its heap
     public static RegionStoreOptions of(int nodes) {
+        return of(nodes, 0);
+    }
+
+    /// As [#of(int)], with flushes as large as the memtables of an engine with so much memory.
+    public static RegionStoreOptions of(int nodes, long storageMemoryBytes) {
+        long flushBytes = Math.clamp(storageMemoryBytes / 8, 64L << 20, 256L << 20);
         long share = Runtime.getRuntime().maxMemory() / HEAP_SHARE / nodes;
         return new RegionStoreOptions(
-                5_000_000_000L, 60_000_000_000L, 64L << 20, 1_000, share, 256, share);
+                5_000_000_000L, 60_000_000_000L, flushBytes, 1_000, share, 256, share);
     }
 }

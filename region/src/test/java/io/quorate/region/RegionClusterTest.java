@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyError;
@@ -19,6 +20,10 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.cache.CachedRows;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimDisk;
 import io.quorate.tso.api.Timestamp;
@@ -43,6 +48,34 @@ class RegionClusterTest {
                 assertThat(get(cluster, node, "a")).isEqualTo("1");
             }
         }
+    }
+
+    @Test
+    void aCachedReadTakesNoSnapshot() {
+        List<String> calls = new ArrayList<>();
+        try (RegionCluster cluster =
+                new RegionCluster(1).beforeEngineCalls((_, method) -> calls.add(method))) {
+            put(cluster, ONE, "a", "1");
+            NodeId leader = cluster.awaitLeader(ByteSlice.utf8("a"));
+            get(cluster, leader, "a");
+            put(cluster, ONE, "a", "2");
+            calls.clear();
+            assertThat(get(cluster, leader, "a")).isEqualTo("2");
+            assertThat(calls).doesNotContain("snapshot");
+            assertThat(get(cluster, leader, "b")).isNull();
+            assertThat(calls).contains("snapshot");
+        }
+    }
+
+    @Test
+    void aBulkReadCachesNoRow() {
+        CachedRows rows =
+                new ReplicaCache(new ColumnCache(null, 0, 0), new RowCache(4 << 20)).rows();
+        ByteSlice key = ByteSlice.utf8("a");
+        Priority.BULK.run(() -> rows.reader().keep(key, key));
+        assertThat(rows.reader().get(key)).isNull();
+        rows.reader().keep(key, key);
+        assertThat(rows.reader().get(key)).isEqualTo(key);
     }
 
     @Test

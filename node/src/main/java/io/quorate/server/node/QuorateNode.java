@@ -166,7 +166,7 @@ public final class QuorateNode implements AutoCloseable {
                         raft,
                         engine,
                         tso.oracle(),
-                        RegionStoreOptions.of(heap.nodes()),
+                        RegionStoreOptions.of(heap.nodes(), storage.memoryBytes()),
                         faults.region(),
                         QuorateSql.programs(heap.budget()));
         regions.bootstrap(rebuilds ? List.of() : founding.firstVoters());

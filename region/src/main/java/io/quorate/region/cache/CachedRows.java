@@ -1,6 +1,7 @@
 package io.quorate.region.cache;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Priority;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -84,9 +85,9 @@ public final class CachedRows {
             return isUsed ? cache.get(owner, key) : null;
         }
 
-        /// Caches the head that the snapshot has, unless it may not be the newest.
+        /// Caches the head that the snapshot has, unless it may not be the newest or the read is bulk work.
         public void keep(ByteSlice key, ByteSlice head) {
-            if (isCurrent()) {
+            if (isCurrent() && Priority.current() != Priority.BULK) {
                 isUsed = true;
                 cache.put(ownerBefore, key, head, this::isCurrent);
             }

@@ -1,6 +1,7 @@
 package io.quorate.region.engine;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Priority;
 import io.quorate.region.api.EngineSnapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,12 +26,18 @@ import org.rocksdb.Status;
 /// A seek costs as much as many steps. Whoever looks for many keys in ascending order often seeks what
 /// lies just ahead, or between the last target and where the cursor stands, where there is nothing: then
 /// the cursor steps, or stays. How many steps it tries follows from how the last tries went.
+///
+/// At [Priority#BULK], a long run of steps continues on a second iterator, which reads ahead and fills no cache. Seeks
+/// always use the cache: without it, each would read its index and data blocks again.
 final class RocksCursor implements EngineSnapshot.Cursor {
     /// A seek costs about twice as much.
     private static final int STEPS_MAX = 8;
 
     /// Above this the second copy costs more than an array that JNI allocates.
     private static final int BUFFER_BYTES = 512;
+
+    private static final int STEPS_BEFORE_STREAMING = 128;
+    private static final int READAHEAD_BYTES = 128 << 10;
 
     private final RocksEngine engine;
     private final ColumnFamilyHandle family;
@@ -40,7 +47,13 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     private final Consumer<RocksCursor> onClose;
     private final List<Slice> bounds = new ArrayList<>(2);
     private final ReadOptions options;
-    private final RocksIterator iterator;
+    private final RocksIterator caching;
+    private @Nullable RocksIterator streaming;
+
+    /// The one of the two that has the position.
+    private RocksIterator iterator;
+
+    private int stepsSinceSeek;
 
     /// Short keys and values are copied through it, since allocating an array costs more in JNI than in Java.
     private final byte[] buffer = new byte[BUFFER_BYTES];
@@ -84,7 +97,8 @@ final class RocksCursor implements EngineSnapshot.Cursor {
         if (upper != null) {
             options.setIterateUpperBound(bound(upper));
         }
-        iterator = engine.db().newIterator(family, options);
+        caching = engine.db().newIterator(family, options);
+        iterator = caching;
     }
 
     /// Whether it has these bounds in that family, and that patience.
@@ -133,7 +147,7 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     @Override
     public void seek(ByteSlice target) {
         if (!isNear(target)) {
-            leave();
+            beginSeek();
             iterator.seek(target.asReadOnlyArray());
         }
         emptyFrom = target;
@@ -157,32 +171,61 @@ final class RocksCursor implements EngineSnapshot.Cursor {
 
     @Override
     public void seekForPrevious(ByteSlice target) {
-        leave();
+        beginSeek();
         iterator.seekForPrev(target.asReadOnlyArray());
     }
 
     @Override
     public void seekToFirst() {
-        leave();
+        beginSeek();
         iterator.seekToFirst();
     }
 
     @Override
     public void seekToLast() {
-        leave();
+        beginSeek();
         iterator.seekToLast();
     }
 
     @Override
     public void next() {
-        leave();
+        beginStep();
         iterator.next();
     }
 
     @Override
     public void previous() {
-        leave();
+        beginStep();
         iterator.prev();
+    }
+
+    private void beginSeek() {
+        leave();
+        iterator = caching;
+        stepsSinceSeek = 0;
+    }
+
+    /// The priority is checked repeatedly, because it may drop during a scan.
+    private void beginStep() {
+        if (++stepsSinceSeek % STEPS_BEFORE_STREAMING == 0
+                && iterator == caching
+                && Priority.current() == Priority.BULK) {
+            startStreaming();
+        }
+        leave();
+    }
+
+    private void startStreaming() {
+        if (streaming == null) {
+            // An iterator copies its options, so the first one keeps its own.
+            options.setFillCache(false).setReadaheadSize(READAHEAD_BYTES);
+            streaming = engine.db().newIterator(family, options);
+        }
+        streaming.seek(key().asReadOnlyArray());
+        // If the seek gave up or failed, the first iterator goes on and meets any error itself.
+        if (streaming.isValid()) {
+            iterator = streaming;
+        }
     }
 
     @Override
@@ -216,7 +259,10 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     }
 
     void free() {
-        iterator.close();
+        caching.close();
+        if (streaming != null) {
+            streaming.close();
+        }
         options.close();
         bounds.forEach(Slice::close);
     }

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -55,26 +54,9 @@ import org.rocksdb.WriteOptions;
 public final class RocksEngine implements StorageEngine {
     private static final int BLOOM_BITS = 12;
 
-    /// RocksDB's diagnostic log and its manifest grow with every flush, and begin anew at this size. By default the log
-    /// does so only at a restart. RocksDB raises the limit for a manifest that lists many files.
-    private static final long OWN_FILE_BYTES_MAX = 4 << 20;
-
-    /// Most keys that are looked up have no lock, and no version in the memtable.
-    private static final double MEMTABLE_BLOOM_RATIO = 0.01;
-
-    /// Four times what RocksDB takes by itself: scans cost a seventh less, and searches no more.
-    private static final int BLOCK_BYTES = 16 << 10;
-
     private static final String DELETES_IN_MEMORY = "rocksdb.num-deletes-active-mem-table";
     private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
     private static final int REMOVED_LOCKS_MAX = 1_000;
-
-    /// RocksDB rewrites a file that was ingested while a snapshot was open, only to reset its sequence numbers. After this
-    /// long the load is over, and garbage collection has removed what a table rewrite replaced.
-    private static final int REWRITE_DELAY_SECONDS = 3_600;
-
-    /// The same for locks, which their commit is about to remove.
-    private static final int LOCK_REWRITE_DELAY_SECONDS = 60;
 
     /// RocksDB estimates by blocks; smaller ranges are counted.
     private static final long COUNTED_BYTES_MAX = 256 << 10;
@@ -124,6 +106,7 @@ public final class RocksEngine implements StorageEngine {
             List<AutoCloseable> owned,
             EngineErrors errors,
             WriteBacklog backlog,
+            RocksTuning tuning,
             Options forFiles) {
         this.errors = errors;
         this.backlog = backlog;
@@ -136,7 +119,7 @@ public final class RocksEngine implements StorageEngine {
                                 .setTableFormatConfig(
                                         new BlockBasedTableConfig()
                                                 .setNoBlockCache(true)
-                                                .setBlockSize(BLOCK_BYTES)));
+                                                .setBlockSize(RocksTuning.BLOCK_BYTES)));
         this.db = db;
         this.owned = owned;
         families = new ColumnFamilyHandle[Family.values().length];
@@ -147,7 +130,10 @@ public final class RocksEngine implements StorageEngine {
             familyIds[family.ordinal()] = handle.getID();
             owned.add(handle);
         }
-        sizes = handles.stream().map(handle -> new RangeSizes(db, handle)).toList();
+        sizes =
+                handles.stream()
+                        .map(handle -> new RangeSizes(db, handle, forUnfilteredFiles))
+                        .toList();
         unlogged = own(owned, new WriteOptions().setDisableWAL(true));
         newest = own(owned, new ReadOptions());
         persistedOnly = own(owned, new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER));
@@ -159,6 +145,7 @@ public final class RocksEngine implements StorageEngine {
                                         db,
                                         handle,
                                         backlog.fileBytes(),
+                                        tuning,
                                         errors.home()::freeBytes,
                                         () -> isStopping))
                         .toList();
@@ -174,26 +161,21 @@ public final class RocksEngine implements StorageEngine {
 
     /// @param openFilesMax how many files it keeps open; others are opened when they are read
     public static RocksEngine open(Path directory, long memoryBytes, int openFilesMax) {
+        return open(
+                directory,
+                memoryBytes,
+                new RocksTuning(Runtime.getRuntime().availableProcessors(), openFilesMax));
+    }
+
+    static RocksEngine open(Path directory, long memoryBytes, RocksTuning tuning) {
         EngineDirectory home = new EngineDirectory(directory);
         home.prepare();
         home.loadLibrary();
         EngineErrors errors = new EngineErrors(home);
         List<AutoCloseable> owned = new ArrayList<>();
         try {
-            DBOptions options =
-                    own(
-                            owned,
-                            new DBOptions()
-                                    .setCreateIfMissing(true)
-                                    .setCreateMissingColumnFamilies(true)
-                                    .setAtomicFlush(true)
-                                    .setMaxBackgroundJobs(2)
-                                    .setMaxOpenFiles(openFilesMax)
-                                    // Each shard rounds its part of the limit up.
-                                    .setTableCacheNumshardbits(openFilesMax < 1_024 ? 0 : 4)
-                                    .setMaxLogFileSize(OWN_FILE_BYTES_MAX)
-                                    .setMaxManifestFileSize(OWN_FILE_BYTES_MAX)
-                                    .setKeepLogFileNum(4));
+            DBOptions options = own(owned, tuning.newDatabaseOptions());
+            options.setRateLimiter(own(owned, tuning.newRateLimiter()));
             // A search costs 6.5 µs with it and 8.7 with an LRUCache, which locks for each block.
             Cache cache = own(owned, new HyperClockCache(memoryBytes, 0, -1, false));
             // Memtables are charged to the cache, which evicts blocks for them.
@@ -205,16 +187,20 @@ public final class RocksEngine implements StorageEngine {
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (Family family : Family.values()) {
                 ColumnFamilyOptions familyOptions =
-                        own(owned, backlog.limit(familyOptions(family, cache, bloom)));
+                        own(owned, backlog.limit(tuning.newFamilyOptions(family, cache, bloom)));
                 descriptors.add(new ColumnFamilyDescriptor(rocksName(family), familyOptions));
             }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             RocksDB db = RocksDB.open(options, directory.toString(), descriptors, handles);
             owned.add(db);
             home.clearIngestFiles();
+            CompactionPriority.lower();
             Options forFiles =
-                    own(owned, new Options(options, descriptors.getFirst().getOptions()));
-            return new RocksEngine(db, handles, owned, errors, backlog, forFiles);
+                    own(
+                            owned,
+                            RocksTuning.newFileOptions(
+                                    options, descriptors.getFirst().getOptions()));
+            return new RocksEngine(db, handles, owned, errors, backlog, tuning, forFiles);
         } catch (RocksDBException e) {
             closeAll(owned);
             throw errors.of("open", e);
@@ -698,31 +684,6 @@ public final class RocksEngine implements StorageEngine {
             corruption = error;
         }
         return error;
-    }
-
-    private static ColumnFamilyOptions familyOptions(
-            Family family, Cache cache, BloomFilter bloom) {
-        BlockBasedTableConfig table =
-                new BlockBasedTableConfig()
-                        .setBlockCache(cache)
-                        .setCacheIndexAndFilterBlocks(true)
-                        .setPinL0FilterAndIndexBlocksInCache(true)
-                        .setFilterPolicy(bloom)
-                        .setBlockSize(BLOCK_BYTES);
-        boolean hasMisses = family == Family.LOCK || family == Family.WRITE;
-        Properties withoutSetter = new Properties();
-        int rewriteDelay =
-                switch (family) {
-                    case WRITE, DEFAULT -> REWRITE_DELAY_SECONDS;
-                    case LOCK -> LOCK_REWRITE_DELAY_SECONDS;
-                    case STATE -> 0;
-                };
-        withoutSetter.setProperty("bottommost_file_compaction_delay", String.valueOf(rewriteDelay));
-        return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter)
-                .setMemtableWholeKeyFiltering(hasMisses)
-                .setMemtablePrefixBloomSizeRatio(hasMisses ? MEMTABLE_BLOOM_RATIO : 0)
-                .setTableFormatConfig(table)
-                .setCompressionType(CompressionType.LZ4_COMPRESSION);
     }
 
     private static byte[] rocksName(Family family) {

@@ -22,22 +22,31 @@ final class SmallFileMerger {
     private static final int RUN_FILES_MIN = 4;
     private static final int RUN_FILES_MAX = 64;
 
-    /// With no more small files than this, merging yields to loads and queries.
-    private static final int TOLERATED_FILES = 1_024;
+    /// With no more small files than half of those that may be open, within these bounds, merging yields to loads and queries.
+    private static final int TOLERATED_FILES_MIN = 128;
 
-    /// How many entries a call merges on average, unless there are too many files. They take about 0.2 s of CPU time.
+    private static final int TOLERATED_FILES_MAX = 1_024;
+
+    /// Merged files grow with their level: by one step for so many usual files in it.
+    private static final int FILES_PER_GROWTH = 512;
+
+    private static final int GROWTH_MAX = 4;
+
+    /// How many entries a call merges per thread on average, unless there are too many files. They take about 0.2 s of CPU time.
     private static final long ENTRIES_PER_CALL = 200_000;
 
     private final RocksDB db;
     private final ColumnFamilyHandle family;
     private final long fileBytes;
+    private final int threads;
+    private final int toleratedFiles;
     private final LongSupplier freeBytes;
     private final BooleanSupplier isStopped;
 
     /// By how many entries the calls so far have exceeded their share.
     private long excessEntries;
 
-    private record Run(int level, List<SstFileMetaData> files) {}
+    private record Run(int level, List<SstFileMetaData> files, long outputBytes) {}
 
     /// @param fileBytes the usual size of a file; one of less than half of it is small
     /// @param freeBytes of the disk
@@ -45,11 +54,15 @@ final class SmallFileMerger {
             RocksDB db,
             ColumnFamilyHandle family,
             long fileBytes,
+            RocksTuning tuning,
             LongSupplier freeBytes,
             BooleanSupplier isStopped) {
         this.db = db;
         this.family = family;
         this.fileBytes = fileBytes;
+        threads = tuning.subcompactions();
+        toleratedFiles =
+                Math.clamp(tuning.openFilesMax() / 2, TOLERATED_FILES_MIN, TOLERATED_FILES_MAX);
         this.freeBytes = freeBytes;
         this.isStopped = isStopped;
     }
@@ -59,15 +72,15 @@ final class SmallFileMerger {
     void merge(boolean isLoading) throws RocksDBException {
         List<Run> runs = runs();
         int files = runs.stream().mapToInt(run -> run.files().size()).sum();
-        excessEntries = Math.max(0, excessEntries - ENTRIES_PER_CALL);
+        excessEntries = Math.max(0, excessEntries - threads * ENTRIES_PER_CALL);
         for (Run run : runs) {
-            boolean isUrgent = files > TOLERATED_FILES;
+            boolean isUrgent = files > toleratedFiles;
             if (!(isUrgent || (!isLoading && excessEntries == 0))
                     || isStopped.getAsBoolean()
-                    || freeBytes.getAsLong() < 8 * fileBytes) {
+                    || freeBytes.getAsLong() < (3 + threads) * run.outputBytes()) {
                 return;
             }
-            merge(run);
+            merge(run, isUrgent);
             excessEntries = run.files().stream().mapToLong(SstFileMetaData::numEntries).sum();
             files -= run.files().size();
         }
@@ -88,10 +101,14 @@ final class SmallFileMerger {
     private void addRuns(LevelMetaData level, List<Run> runs) {
         List<SstFileMetaData> small = new ArrayList<>();
         long bytes = 0;
+        int growth = Math.clamp(level.size() / fileBytes / FILES_PER_GROWTH, 1, GROWTH_MAX);
+        long outputBytes = 2 * fileBytes * growth;
         for (SstFileMetaData file : level.files()) {
             boolean isSmall = file.size() < fileBytes / 2 && !file.beingCompacted();
-            if (!isSmall || bytes + file.size() > 2 * fileBytes || small.size() == RUN_FILES_MAX) {
-                runs.add(new Run(level.level(), small));
+            if (!isSmall
+                    || bytes + file.size() > threads * outputBytes
+                    || small.size() == threads * growth * RUN_FILES_MAX) {
+                runs.add(new Run(level.level(), small, outputBytes));
                 small = new ArrayList<>();
                 bytes = 0;
             }
@@ -100,14 +117,19 @@ final class SmallFileMerger {
                 bytes += file.size();
             }
         }
-        runs.add(new Run(level.level(), small));
+        runs.add(new Run(level.level(), small, outputBytes));
     }
 
-    private void merge(Run run) throws RocksDBException {
+    /// An urgent merge competes with a load, and takes the cheaper compression instead of the level's.
+    private void merge(Run run, boolean isUrgent) throws RocksDBException {
         try (CompactionOptions options =
                 new CompactionOptions()
-                        .setCompression(CompressionType.LZ4_COMPRESSION)
-                        .setOutputFileSizeLimit(2 * fileBytes)) {
+                        .setCompression(
+                                isUrgent
+                                        ? CompressionType.LZ4_COMPRESSION
+                                        : CompressionType.DISABLE_COMPRESSION_OPTION)
+                        .setMaxSubcompactions(threads)
+                        .setOutputFileSizeLimit(run.outputBytes())) {
             List<String> names = run.files().stream().map(SstFileMetaData::fileName).toList();
             db.compactFiles(options, family, names, run.level(), 0, null);
         } catch (RocksDBException e) {

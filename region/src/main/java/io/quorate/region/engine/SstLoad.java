@@ -46,7 +46,7 @@ final class SstLoad implements BulkLoad {
         this.engine = engine;
         this.options = options;
         this.newFile = newFile;
-        envOptions = new EnvOptions();
+        envOptions = new EnvOptions().setBytesPerSync(RocksTuning.SYNC_BYTES);
     }
 
     @Override

@@ -15,6 +15,11 @@ import org.rocksdb.RocksDBException;
 record WriteBacklog(long memoryBytes, long diskBytes) {
     private static final long FILE_BYTES_MAX = 32 << 20;
     private static final long FILE_BYTES_MIN = 1 << 20;
+    private static final long MEMTABLE_BYTES_MAX = 256 << 20;
+
+    /// From this size of the disk, memtables may exceed two files, and files double in size with each level.
+    private static final long LARGE_DISK_BYTES = 64L << 30;
+
     private static final int LEVEL0_FILES_FROM = 20;
     private static final int LEVEL0_FILES_FULL = 60;
     private static final long PENDING_BYTES_FROM = 32L << 30;
@@ -30,8 +35,9 @@ record WriteBacklog(long memoryBytes, long diskBytes) {
                 .setMaxWriteBufferNumber(FLUSHING_FULL + 2)
                 // Each compaction of level 0 rewrites the base level, so that is kept about as
                 // small.
-                .setMaxBytesForLevelBase(2 * fileBytes())
+                .setMaxBytesForLevelBase(Math.max(2 * fileBytes(), memtableBytes()))
                 .setTargetFileSizeBase(fileBytes())
+                .setTargetFileSizeMultiplier(hasLargeDisk() ? 2 : 1)
                 .setLevel0SlowdownWritesTrigger(4 * LEVEL0_FILES_FULL)
                 .setLevel0StopWritesTrigger(5 * LEVEL0_FILES_FULL)
                 .setSoftPendingCompactionBytesLimit(4 * PENDING_BYTES_FULL)
@@ -71,7 +77,11 @@ record WriteBacklog(long memoryBytes, long diskBytes) {
     }
 
     private long memtableBytes() {
-        return Math.min(2 * fileBytes(), memoryBytes / 8);
+        return Math.min(hasLargeDisk() ? MEMTABLE_BYTES_MAX : 2 * fileBytes(), memoryBytes / 8);
+    }
+
+    private boolean hasLargeDisk() {
+        return diskBytes >= LARGE_DISK_BYTES;
     }
 
     private static double share(double value, double from, double full) {

@@ -2,6 +2,7 @@ package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Priority;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
@@ -99,7 +100,10 @@ public final class CachedScan {
             return stored;
         }
         rows.addAll(stored.rows());
-        if (rows.size() >= fillRowsMin && rows.size() <= FILL_ROWS_MAX && spans.admits()) {
+        if (rows.size() >= fillRowsMin
+                && rows.size() <= FILL_ROWS_MAX
+                && Priority.current() != Priority.BULK
+                && spans.admits()) {
             spans.fill(scanned(rest, stored.resumeAt()), gap -> load(engine, gap));
         }
         return new RangeScan.Page(null, rows, stored.resumeAt());

@@ -14,6 +14,9 @@ public final class PointReads {
     /// Keys that are read together: about a megabyte of inline values at most.
     private static final int BATCH_KEYS = 128;
 
+    /// For more keys, a snapshot costs less than looking them up again after a miss.
+    private static final int CACHED_KEYS_MAX = 16;
+
     private PointReads() {}
 
     /// What is seen at some keys.
@@ -51,6 +54,33 @@ public final class PointReads {
                         return new Found(null, values);
                     }
                 }
+            }
+        }
+        return new Found(null, values);
+    }
+
+    /// As [#read], from the cache alone; null if any key needs the engine.
+    public static @Nullable Found readCached(
+            List<ByteSlice> keys, int bytesMax, ReadView view, CachedRows.Reader cache) {
+        if (keys.size() > CACHED_KEYS_MAX) {
+            return null;
+        }
+        List<@Nullable ByteSlice> values = new ArrayList<>(keys.size());
+        long bytes = 0;
+        for (ByteSlice key : keys) {
+            ByteSlice head = cache.get(key);
+            MvccReader.Seen seen = head == null ? null : KeyHead.decode(head).seenBy(key, view);
+            if (seen == null) {
+                return null;
+            }
+            if (seen.blocking() != null) {
+                return new Found(seen.blocking(), List.of());
+            }
+            ByteSlice value = seen.value();
+            values.add(value);
+            bytes += value == null ? 0 : value.length();
+            if (bytes >= bytesMax) {
+                break;
             }
         }
         return new Found(null, values);

@@ -152,16 +152,38 @@ final class ReadPipeline {
     private RegionReply getOnce(RegionRequest.Get request, Timestamp visible, Deadline deadline) {
         ReadView view = view(visible, request.resolved(), request.committed());
         CachedRows.Reader cached = machine.cache().rows().reader();
-        return readVersions(
-                request.header(),
-                request.read(),
-                visible,
-                () -> guard.obstacle(request.keys(), request.read()),
-                deadline,
-                snapshot -> {
-                    RegionError outside = routing.outside(request.keys());
-                    return outside != null ? outside : values(snapshot, request, view, cached);
-                });
+        long replacements = machine.replacements();
+        RegionError refusal =
+                admit(
+                        request.header(),
+                        context.faults()
+                                .raised(
+                                        request.read(),
+                                        RegionFaults.Rule.LEADER_READ_RAISES_NEWEST_READ),
+                        () -> guard.obstacle(request.keys(), request.read()),
+                        deadline);
+        if (refusal != null) {
+            return refusal;
+        }
+        // Cached heads take the place of the snapshot, so the same checks follow them.
+        PointReads.Found found =
+                PointReads.readCached(request.keys(), request.bytesMax(), view, cached);
+        if (found != null) {
+            return checked(
+                    request.header(), replacements, () -> values(request, visible, () -> found));
+        }
+        try (EngineSnapshot snapshot = context.engine().snapshot()) {
+            Supplier<PointReads.Found> stored =
+                    () ->
+                            PointReads.read(
+                                    snapshot,
+                                    machine.descriptor().range(),
+                                    request.keys(),
+                                    request.bytesMax(),
+                                    view,
+                                    cached);
+            return checked(request.header(), replacements, () -> values(request, visible, stored));
+        }
     }
 
     /// Scans what of the range lies in this region. The side at which the scan begins must lie here;
@@ -444,16 +466,7 @@ final class ReadPipeline {
             Supplier<ReadGuard.@Nullable Publication> obstacle,
             Deadline deadline,
             Function<EngineSnapshot, RegionReply> answer) {
-        return readVersions(header, read, read, obstacle, deadline, answer);
-    }
 
-    private RegionReply readVersions(
-            RegionHeader header,
-            Timestamp read,
-            Timestamp visible,
-            Supplier<ReadGuard.@Nullable Publication> obstacle,
-            Deadline deadline,
-            Function<EngineSnapshot, RegionReply> answer) {
         return read(
                 header,
                 context.faults().raised(read, RegionFaults.Rule.LEADER_READ_RAISES_NEWEST_READ),
@@ -461,7 +474,7 @@ final class ReadPipeline {
                 deadline,
                 snapshot -> {
                     Timestamp collected = machine.retention().collected();
-                    return visible.isBefore(collected)
+                    return read.isBefore(collected)
                             ? new RegionError.Forgotten(collected)
                             : answer.apply(snapshot);
                 });
@@ -474,26 +487,45 @@ final class ReadPipeline {
             Deadline deadline,
             Function<EngineSnapshot, RegionReply> answer) {
         long replacements = machine.replacements();
-        RegionError refusal = isOnFollower ? null : confirm(header, read, obstacle, deadline);
+        RegionError refusal = admit(header, read, obstacle, deadline);
         if (refusal != null) {
             return refusal;
         }
-        context.metrics().reads().increment();
         try (EngineSnapshot snapshot = context.engine().snapshot()) {
-            if (replacements % 2 != 0 || machine.replacements() != replacements) {
-                return new RegionError.ServerBusy("the replica is being replaced or removed");
-            }
-            RegionError moved = routing.moved(header);
-            if (moved != null) {
-                return moved;
-            }
-            RegionReply reply = answer.apply(snapshot);
-            // A merge meanwhile may have widened the read to keys that the snapshot does not have
-            // in full.
-            return machine.replacements() == replacements
-                    ? reply
-                    : new RegionError.ServerBusy("the region changed during the read");
+            return checked(header, replacements, () -> answer.apply(snapshot));
         }
+    }
+
+    /// The steps before the snapshot; null if the read may go on.
+    private @Nullable RegionError admit(
+            RegionHeader header,
+            Timestamp read,
+            Supplier<ReadGuard.@Nullable Publication> obstacle,
+            Deadline deadline) {
+        RegionError refusal = isOnFollower ? null : confirm(header, read, obstacle, deadline);
+        if (refusal == null) {
+            context.metrics().reads().increment();
+        }
+        return refusal;
+    }
+
+    /// The steps after the snapshot.
+    ///
+    /// @param replacements the machine's count from before [#admit]
+    private RegionReply checked(
+            RegionHeader header, long replacements, Supplier<RegionReply> answer) {
+        if (replacements % 2 != 0 || machine.replacements() != replacements) {
+            return new RegionError.ServerBusy("the replica is being replaced or removed");
+        }
+        RegionError moved = routing.moved(header);
+        if (moved != null) {
+            return moved;
+        }
+        RegionReply reply = answer.get();
+        // A merge meanwhile may have widened the read to keys that the snapshot has only in part.
+        return machine.replacements() == replacements
+                ? reply
+                : new RegionError.ServerBusy("the region changed during the read");
     }
 
     /// Null once what is applied here may be read at that timestamp.
@@ -542,18 +574,16 @@ final class ReadPipeline {
     }
 
     private RegionReply values(
-            EngineSnapshot snapshot,
-            RegionRequest.Get request,
-            ReadView view,
-            CachedRows.Reader cached) {
-        PointReads.Found found =
-                PointReads.read(
-                        snapshot,
-                        machine.descriptor().range(),
-                        request.keys(),
-                        request.bytesMax(),
-                        view,
-                        cached);
+            RegionRequest.Get request, Timestamp visible, Supplier<PointReads.Found> read) {
+        Timestamp collected = machine.retention().collected();
+        RegionError refusal =
+                visible.isBefore(collected)
+                        ? new RegionError.Forgotten(collected)
+                        : routing.outside(request.keys());
+        if (refusal != null) {
+            return refusal;
+        }
+        PointReads.Found found = read.get();
         LockInfo blocking = found.blocking();
         return new RegionReply.Values(
                 blocking == null ? null : new KeyError.Locked(blocking), found.values());

@@ -171,7 +171,7 @@ final class SpaceReclaimTest {
     }
 
     private RocksEngine open() {
-        return RocksEngine.open(directory, 64 << 20, 20);
+        return RocksEngine.open(directory, 64 << 20, new RocksTuning(2, 20));
     }
 
     private static void delete(StorageEngine engine, String how) {

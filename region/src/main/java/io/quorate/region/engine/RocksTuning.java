@@ -1,0 +1,124 @@
+package io.quorate.region.engine;
+
+import io.quorate.region.api.StorageEngine.Family;
+import java.util.Properties;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.Options;
+import org.rocksdb.RateLimiter;
+import org.rocksdb.RateLimiterMode;
+
+/// RocksDB's options for a machine with so many processors. [WriteBacklog] adds those that follow memory and disk.
+record RocksTuning(int processors, int openFilesMax) {
+    /// Four times RocksDB's default: scans cost a seventh less, and searches no more.
+    static final int BLOCK_BYTES = 16 << 10;
+
+    /// Files are written back in steps of this size, so that the log's fsync never waits behind a whole file.
+    static final long SYNC_BYTES = 1 << 20;
+
+    /// RocksDB's diagnostic log and its manifest grow with every flush, and begin anew at this size. By default the log
+    /// does so only at a restart. RocksDB raises the limit for a manifest that lists many files.
+    private static final long OWN_FILE_BYTES_MAX = 4 << 20;
+
+    /// Most keys that are looked up have no lock, and no version in the memtable.
+    private static final double MEMTABLE_BLOOM_RATIO = 0.01;
+
+    /// RocksDB rewrites a file that was ingested while a snapshot was open, only to reset its sequence numbers. After this
+    /// long the load is over, and garbage collection has removed what a table rewrite replaced.
+    private static final int REWRITE_DELAY_SECONDS = 3_600;
+
+    /// The same for locks, which their commit is about to remove.
+    private static final int LOCK_REWRITE_DELAY_SECONDS = 60;
+
+    /// With fewer processors, ZSTD would take its CPU time from transactions.
+    private static final int ZSTD_PROCESSORS_MIN = 8;
+
+    private static final long JOB_BYTES_PER_SECOND_MIN = 64 << 20;
+
+    /// RocksDB tunes a rate between its limit and a twentieth of it, once in 100 refills.
+    private static final int TUNING_RANGE = 20;
+
+    private static final long REFILL_MICROS = 10_000;
+
+    /// Flushes and compactions at once. RocksDB gives a quarter to flushes, and runs several compactions only when behind.
+    int backgroundJobs() {
+        return Math.clamp(processors / 2, 2, 16);
+    }
+
+    /// The threads of one large compaction.
+    int subcompactions() {
+        return Math.clamp(processors / 4, 1, 4);
+    }
+
+    /// Smooths the writes of flushes and compactions. The rate rises while they use all of it.
+    RateLimiter newRateLimiter() {
+        return new RateLimiter(
+                TUNING_RANGE * JOB_BYTES_PER_SECOND_MIN * backgroundJobs(),
+                REFILL_MICROS,
+                RateLimiter.DEFAULT_FAIRNESS,
+                RateLimiterMode.WRITES_ONLY,
+                true);
+    }
+
+    DBOptions newDatabaseOptions() {
+        return new DBOptions()
+                .setCreateIfMissing(true)
+                .setCreateMissingColumnFamilies(true)
+                .setAtomicFlush(true)
+                .setMaxBackgroundJobs(backgroundJobs())
+                .setMaxSubcompactions(subcompactions())
+                .setBytesPerSync(SYNC_BYTES)
+                .setMaxOpenFiles(openFilesMax)
+                // Each shard rounds its part of the limit up.
+                .setTableCacheNumshardbits(openFilesMax < 1_024 ? 0 : 4)
+                .setMaxLogFileSize(OWN_FILE_BYTES_MAX)
+                .setMaxManifestFileSize(OWN_FILE_BYTES_MAX)
+                .setKeepLogFileNum(4);
+    }
+
+    /// The indexes and filters of rows are partitioned, and only their top level is pinned. A cache miss then reads 4 KiB
+    /// instead of the filter of a whole file.
+    ColumnFamilyOptions newFamilyOptions(Family family, Cache cache, BloomFilter bloom) {
+        boolean hasRows = family == Family.WRITE || family == Family.DEFAULT;
+        boolean hasMisses = family == Family.LOCK || family == Family.WRITE;
+        BlockBasedTableConfig table =
+                new BlockBasedTableConfig()
+                        .setBlockCache(cache)
+                        .setCacheIndexAndFilterBlocks(true)
+                        .setPinL0FilterAndIndexBlocksInCache(true)
+                        .setPinTopLevelIndexAndFilter(true)
+                        .setIndexType(
+                                hasRows ? IndexType.kTwoLevelIndexSearch : IndexType.kBinarySearch)
+                        .setPartitionFilters(hasRows)
+                        .setFilterPolicy(bloom)
+                        .setBlockSize(BLOCK_BYTES);
+        Properties withoutSetter = new Properties();
+        int rewriteDelay =
+                switch (family) {
+                    case WRITE, DEFAULT -> REWRITE_DELAY_SECONDS;
+                    case LOCK -> LOCK_REWRITE_DELAY_SECONDS;
+                    case STATE -> 0;
+                };
+        withoutSetter.setProperty("bottommost_file_compaction_delay", String.valueOf(rewriteDelay));
+        if (hasRows && processors >= ZSTD_PROCESSORS_MIN) {
+            withoutSetter.setProperty("bottommost_compression", "kZSTD");
+            withoutSetter.setProperty("bottommost_compression_opts", "{level=1;enabled=true}");
+        }
+        return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter)
+                .setMemtableWholeKeyFiltering(hasMisses)
+                .setMemtablePrefixBloomSizeRatio(hasMisses ? MEMTABLE_BLOOM_RATIO : 0)
+                .setTableFormatConfig(table)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION);
+    }
+
+    /// For files that are written to be ingested. They would otherwise get the last level's compression, and slow the load.
+    static Options newFileOptions(DBOptions database, ColumnFamilyOptions family) {
+        return new Options(database, family)
+                .setBottommostCompressionType(CompressionType.DISABLE_COMPRESSION_OPTION);
+    }
+}
