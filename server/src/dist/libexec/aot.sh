@@ -103,26 +103,3 @@ configure_aot() {
     jvm=("${jvm[0]}" -XX:AOTCache="$cache" "${aot_flags[@]}" "${jvm[@]:1}") # the user's options come last and win
   fi
 }
-
-# free_memory_mib ROOT: prints what the machine and this process's control groups have left, or nothing without /proc.
-free_memory_mib() {
-  local least controllers group top limit_file limit used
-  least="$(sed -n 's/^MemAvailable: *\([0-9]*\) kB/\1/p' "$1/proc/meminfo" 2>/dev/null)" && [ -n "$least" ] || return 0
-  least=$((least >> 10))
-  while IFS=: read -r _ controllers group; do
-    case ,$controllers, in
-      ,,) top="$1/sys/fs/cgroup" limit_file=memory.max ;;
-      *,memory,*) top="$1/sys/fs/cgroup/memory" limit_file=memory.limit_in_bytes ;;
-      *) continue ;;
-    esac
-    while :; do
-      if read -r limit <"$top$group/$limit_file" && [[ $limit =~ ^[0-9]+$ ]]; then
-        used="$(sed -n -E 's/^(anon|total_rss) //p' "$top$group/memory.stat")"
-        if (((limit - used) >> 20 < least)); then least=$(((limit - used) >> 20)); fi
-      fi 2>/dev/null
-      [[ $group == */* ]] || break
-      group="${group%/*}"
-    done
-  done <"$1/proc/self/cgroup"
-  echo "$least"
-}

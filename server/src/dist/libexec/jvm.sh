@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Selects the JVM and its flags. The tarball, the image and the checkout launcher all source this file.
+source "${BASH_SOURCE[0]%/*}/memory.sh"
 
 # is_java_25 DIR TOOL: whether DIR is a Java home of version 25 or later that has bin/TOOL.
 is_java_25() {
@@ -29,9 +30,10 @@ fail() {
   exit 1
 }
 
-# Sets the array `jvm` to the java executable and its flags.
+# configure_jvm [SHARE]: sets the array `jvm` to the java executable and its flags. SHARE is a node's memory in MiB.
 configure_jvm() {
-  local runtime extra
+  local runtime extra heap arenas share="${1:-}"
+  local options="${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
   runtime="$(find_java java)" || fail "no Java 25 or later found in JAVA_HOME, on the PATH or in the usual" \
     "directories. Install one (Temurin 25, for example) and set JAVA_HOME."
   if grep -Eq '^JAVA_VERSION="25(\.0\.[012](\.[0-9]+)?)?"' "$runtime/release"; then
@@ -54,8 +56,15 @@ configure_jvm() {
     export GLIBC_TUNABLES="glibc.malloc.hugetlb=1${GLIBC_TUNABLES:+:$GLIBC_TUNABLES}"
   fi
 
+  # The node sizes its storage memory by what the heap leaves of this.
+  if [ -n "$share" ]; then jvm+=(-Dquorate.memory.mib="$share"); fi
+
   # Page faults lengthen GC pauses, so a heap of fixed size is pre-touched.
-  if [ -z "${QUORATE_HEAP:-}" ]; then
+  if [ -z "${QUORATE_HEAP:-}" ] && [ -n "$share" ] && ! [[ $options =~ -Xm[sx]|HeapSize= ]]; then
+    heap="$(default_heap_mib "$share")"
+    jvm+=(-Xmx"$heap"m)
+    if ((heap > 2048)); then jvm+=(-Xms2g); fi # the rest is taken when the collector needs it
+  elif [ -z "${QUORATE_HEAP:-}" ]; then
     jvm+=(-Xmx2g)
   elif [[ $QUORATE_HEAP =~ ^[0-9]+[kKmMgGtT]?$ ]]; then
     jvm+=(-Xms"$QUORATE_HEAP" -Xmx"$QUORATE_HEAP" -XX:+AlwaysPreTouch)
@@ -73,13 +82,13 @@ configure_jvm() {
 
   # Options that name a collector were written for it as the default, also where they turn it off for another.
   local collector
-  case "${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+  case $options in
     *Shenandoah*) collector=shenandoah ;;
     *UseG1GC*) collector=g1 ;;
     *UseParallelGC*) collector=parallel ;;
     *) collector=g1 ;;
   esac
-  # The heap has its full size from the start, and a page becomes resident when first used. Unlike -Xms, the percentage
+  # Without -Xms the heap has its full size from the start, and a page becomes resident when first used. The percentage
   # follows a smaller -Xmx.
   case ${QUORATE_GC:-$collector} in
     # Reads need no barrier, so its code is smaller and compiled sooner than Shenandoah's. What survives two collections
@@ -97,7 +106,8 @@ configure_jvm() {
   esac
 
   # RocksDB's cache is filled and evicted by many threads. glibc would give each an arena that keeps what was freed there.
-  export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+  arenas=$((${share:-0} / 4096))
+  export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-$((arenas < 2 ? 2 : arenas > 32 ? 32 : arenas))}"
 
   # Last, so that they override the defaults. Split at white space, without expanding the * of -Xlog:gc*.
   read -r -d '' -a extra <<<"${QUORATE_JAVA_OPTS:-}" || true

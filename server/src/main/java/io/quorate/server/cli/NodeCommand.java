@@ -132,7 +132,7 @@ final class NodeCommand implements Callable<Integer> {
         long clusterId = Addresses.clusterId(cluster);
         NodeFaults faults = faults();
         int connectionsMax = connections.connectionsMax();
-        StorageConfig storageConfig = storage.config(StorageConfig.STANDARD);
+        StorageConfig storageConfig = storage.config(StorageOptions.nodeDefaults());
         InetSocketAddress given = Addresses.parse(listen);
         InetSocketAddress peerAddress =
                 Addresses.bindable("--listen", given.getHostString(), given.getPort());

@@ -18,6 +18,10 @@ final class StorageOptions {
     private static final Pattern TIME = Pattern.compile("([1-9]\\d{0,5}) ?(s|min|h)");
     private static final long REGION_BYTES_MIN = 4 << 10;
     private static final long MEMORY_BYTES_MIN = 32 << 20;
+    private static final long DEFAULT_MEMORY_BYTES_MIN = 64 << 20;
+
+    /// The JVM's own memory outside a small heap.
+    private static final long JVM_BYTES = 512 << 20;
 
     @Option(
             names = "--region-size",
@@ -43,7 +47,8 @@ final class StorageOptions {
     @Option(
             names = "--storage-memory",
             paramLabel = "SIZE",
-            description = "block cache and memtables of a node, outside the heap (default: 512MB)")
+            description =
+                    "block cache and memtables of a node, outside the heap (default: 512MB, or for node a share of its machine)")
     private @Nullable String memory;
 
     @Option(
@@ -52,6 +57,25 @@ final class StorageOptions {
             description =
                     "how often the replicas of each region are compared; off for never (default: 24h)")
     private String checkEvery = "24h";
+
+    /// The defaults of a node with a process of its own, for the share of the machine that the launcher has found.
+    static StorageConfig nodeDefaults() {
+        Long shareMib = Long.getLong("quorate.memory.mib");
+        return shareMib == null
+                ? StorageConfig.STANDARD
+                : new StorageConfig(
+                        SplitConfig.STANDARD,
+                        defaultMemoryBytes(shareMib << 20, Runtime.getRuntime().maxMemory()));
+    }
+
+    /// A quarter of the share if that leaves as much to the file cache, and at least the standard size if that fits.
+    static long defaultMemoryBytes(long shareBytes, long heapBytes) {
+        long leftBytes = shareBytes - heapBytes - JVM_BYTES;
+        return Math.max(
+                Math.min(shareBytes / 4, leftBytes / 2),
+                Math.clamp(
+                        leftBytes, DEFAULT_MEMORY_BYTES_MIN, StorageConfig.STANDARD.memoryBytes()));
+    }
 
     /// Starts the background work that these options ask for.
     void configure(QuorateNode node) {

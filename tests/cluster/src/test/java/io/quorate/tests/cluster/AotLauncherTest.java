@@ -191,7 +191,7 @@ final class AotLauncherTest {
 
     private String freeMemoryMib() throws IOException {
         String functions =
-                Installation.CHECKOUT.resolve("server/src/dist/libexec/aot.sh").toString();
+                Installation.CHECKOUT.resolve("server/src/dist/libexec/memory.sh").toString();
         String script = "source \"$0\"; free_memory_mib \"$1\"";
         return Subprocess.run("bash", "-euc", script, functions, root.toString()).strip();
     }
