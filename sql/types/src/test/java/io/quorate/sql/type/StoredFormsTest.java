@@ -1,10 +1,13 @@
 package io.quorate.sql.type;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
@@ -31,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -122,6 +127,28 @@ class StoredFormsTest {
                 assertThat(text(type, back)).isEqualTo(text(type, value));
             }
         }
+    }
+
+    /// The column cache relies on this after a column's id was given to another type.
+    @ParameterizedTest
+    @MethodSource("types")
+    void valuesOfOtherTypesAreReadOrRefused(SqlType written) {
+        Set<String> failures = new TreeSet<>();
+        for (Object value : values(written).subList(0, 40)) {
+            ByteWriter writer = new ByteWriter();
+            ValueEncoding.encode(written, value, writer);
+            for (SqlType type : types()) {
+                Throwable thrown =
+                        catchThrowable(() ->
+                                ValueSize.estimate(ValueEncoding.decode(type, writer.toSlice())));
+                if (thrown != null
+                        && !(thrown instanceof CorruptBytes
+                                || thrown instanceof QuorateException)) {
+                    failures.add(type.name() + ":" + thrown.getClass().getSimpleName());
+                }
+            }
+        }
+        assertThat(failures).isEmpty();
     }
 
     @ParameterizedTest

@@ -1,6 +1,8 @@
 package io.quorate.sql.exec.coprocessor;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RowPrograms.Memo;
 import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.row.RowColumns;
@@ -63,10 +65,9 @@ record CachedColumns(
             for (int i = 0; i < lacking.size(); i++) {
                 all.put(lacking.get(i), PackedColumn.of(decoder.columns()[i], rows));
             }
-        } catch (RuntimeException _) {
-            // A column id can change its type, as after ADD COLUMN is rolled back. This scan reads
-            // none
-            // of these columns, and a scan that does read one reports any real damage.
+        } catch (CorruptBytes | QuorateException _) {
+            // A column id can change its type, as after ADD COLUMN is rolled back. This scan
+            // reads none of these columns, and one that does reports any real damage.
             return this;
         }
         return of(rows, keyTypes.size() < lackingKeyTypes.size() ? lackingKeyTypes : keyTypes, all);

@@ -204,7 +204,11 @@ public final class ValueEncoding {
             case NUMERIC_NEGATIVE_INFINITY -> Numeric.NEGATIVE_INFINITY;
             case NUMERIC_FINITE -> {
                 int scale = reader.getVarInt();
-                yield Numeric.of(Decimals.of(reader.getBytes(), scale));
+                ByteSlice digits = reader.getBytes();
+                if (digits.isEmpty()) {
+                    throw new CorruptBytes("a numeric has no digits");
+                }
+                yield Numeric.of(Decimals.of(digits, scale));
             }
             default -> throw new CorruptBytes("a numeric starts with " + kind);
         };
@@ -237,7 +241,7 @@ public final class ValueEncoding {
         for (int i = 0; i < dimensions; i++) {
             lengths[i] = reader.getVarInt();
             lows[i] = (int) getZigZag(reader);
-            size = Math.multiplyExact(size, lengths[i]);
+            size = Math.clamp((long) size * lengths[i], 0, Integer.MAX_VALUE);
         }
         if (size > reader.remaining()) {
             throw new CorruptBytes("an array of " + size + " elements is cut off");
