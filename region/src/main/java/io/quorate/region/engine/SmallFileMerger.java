@@ -32,6 +32,9 @@ final class SmallFileMerger {
 
     private static final int GROWTH_MAX = 4;
 
+    /// About five minutes. A load is often followed by another one, an index build or a DROP.
+    static final int CALLS_AFTER_LOAD = 30;
+
     /// How many entries a call merges per thread on average, unless there are too many files. They take about 0.2 s of CPU time.
     private static final long ENTRIES_PER_CALL = 200_000;
 
@@ -45,6 +48,8 @@ final class SmallFileMerger {
 
     /// By how many entries the calls so far have exceeded their share.
     private long excessEntries;
+
+    private int callsToWait;
 
     private record Run(int level, List<SstFileMetaData> files, long outputBytes) {}
 
@@ -67,15 +72,16 @@ final class SmallFileMerger {
         this.isStopped = isStopped;
     }
 
-    /// Merges until few enough small files are left. Unless files are being ingested, it then merges one more run, after a
+    /// Merges until few enough small files are left. Unless files were ingested lately, it then merges one more run, after a
     /// pause in proportion to the size of the last one.
     void merge(boolean isLoading) throws RocksDBException {
+        callsToWait = isLoading ? CALLS_AFTER_LOAD : Math.max(0, callsToWait - 1);
         List<Run> runs = runs();
         int files = runs.stream().mapToInt(run -> run.files().size()).sum();
         excessEntries = Math.max(0, excessEntries - threads * ENTRIES_PER_CALL);
         for (Run run : runs) {
             boolean isUrgent = files > toleratedFiles;
-            if (!(isUrgent || (!isLoading && excessEntries == 0))
+            if (!(isUrgent || (callsToWait == 0 && excessEntries == 0))
                     || isStopped.getAsBoolean()
                     || freeBytes.getAsLong() < (3 + threads) * run.outputBytes()) {
                 return;

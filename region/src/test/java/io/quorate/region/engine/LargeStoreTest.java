@@ -114,8 +114,9 @@ class LargeStoreTest {
                 ingest(engine, 1_000 * file, 1_000, 200);
             }
             assertThat(compressions(engine)).hasSize(4).containsOnly("LZ4");
-            engine.reclaimSpace();
-            engine.reclaimSpace();
+            for (int round = 0; round <= SmallFileMerger.CALLS_AFTER_LOAD; round++) {
+                engine.reclaimSpace();
+            }
             assertThat(compressions(engine)).containsExactly(merged);
             scan(engine, 4_000, false);
         }

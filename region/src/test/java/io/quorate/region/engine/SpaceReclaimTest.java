@@ -130,7 +130,11 @@ final class SpaceReclaimTest {
                         .filteredOn(this::isOfEngine)
                         .hasSizeLessThanOrEqualTo(20);
             }
-            for (int round = 0; round < 3; round++) {
+            for (int round = 0; round < SmallFileMerger.CALLS_AFTER_LOAD; round++) {
+                engine.reclaimSpace();
+            }
+            assertThat(files()).as("soon after the load").hasSize(100);
+            for (int round = 0; round < 2; round++) {
                 engine.reclaimSpace();
             }
             assertThat(files()).hasSizeLessThan(4);
