@@ -3,6 +3,8 @@ package io.quorate.txn.lock;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Priority;
+import io.quorate.common.internal.StripedLock;
+import io.quorate.common.internal.StripedLock.Stripe;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply.Answer;
@@ -13,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Prolongs the locks of this node's running transactions, by their primaries, so that nobody takes a
 /// slow transaction for a dead one. One task looks after all of them, and ends when there are none.
@@ -30,15 +32,15 @@ public final class KeepAlive {
     private static final long FIRST_BEAT_NANOS = 1_000 * NANOS_PER_MILLI;
     private static final long BEAT_NANOS = 10_000 * NANOS_PER_MILLI;
     private static final long CALL_NANOS = 5_000 * NANOS_PER_MILLI;
+    private static final int STRIPES = 16;
 
     private final RegionCalls calls;
     private final Env env;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final StripedLock<SortedMap<Timestamp, Watched>> watched =
+            new StripedLock<>(STRIPES, _ -> new TreeMap<>());
 
-    /// Guarded by `lock`, as the next.
-    private final SortedMap<Timestamp, Watched> watched = new TreeMap<>();
-
-    private boolean running;
+    /// Set under any stripe and cleared under all, so the task never ends while a transaction is watched.
+    private final AtomicBoolean running = new AtomicBoolean();
 
     public KeepAlive(RegionCalls calls) {
         this.calls = calls;
@@ -58,14 +60,10 @@ public final class KeepAlive {
     /// Keeps the transaction alive from now on until [#forget]. Does nothing if it is watched already.
     public void watch(TransactionAge age, ByteSlice primary) {
         boolean startTask;
-        lock.lock();
-        try {
-            long first = env.clock().nanos() + FIRST_BEAT_NANOS;
-            watched.putIfAbsent(age.start(), new Watched(age, primary, first));
-            startTask = !running;
-            running = true;
-        } finally {
-            lock.unlock();
+        long first = env.clock().nanos() + FIRST_BEAT_NANOS;
+        try (Stripe<SortedMap<Timestamp, Watched>> stripe = watched.lock(age.start().value())) {
+            stripe.part().putIfAbsent(age.start(), new Watched(age, primary, first));
+            startTask = !running.get() && !running.getAndSet(true);
         }
         if (startTask) {
             Priority.SYSTEM.start(env.tasks(), "keep-alive", this::run);
@@ -73,11 +71,8 @@ public final class KeepAlive {
     }
 
     public void forget(Timestamp start) {
-        lock.lock();
-        try {
-            watched.remove(start);
-        } finally {
-            lock.unlock();
+        try (Stripe<SortedMap<Timestamp, Watched>> stripe = watched.lock(start.value())) {
+            stripe.part().remove(start);
         }
     }
 
@@ -97,29 +92,27 @@ public final class KeepAlive {
     private List<Watched> takeDue() {
         long now = env.clock().nanos();
         List<Watched> due = new ArrayList<>();
-        lock.lock();
-        try {
-            watched.values().removeIf(entry -> entry.age().isOverLimit());
-            watched.replaceAll((_, entry) -> {
+        watched.forEach(part -> {
+            part.values().removeIf(entry -> entry.age().isOverLimit());
+            part.replaceAll((_, entry) -> {
                 if (entry.nextBeatNanos() - now > 0) {
                     return entry;
                 }
                 due.add(entry);
                 return entry.beatingAt(now + BEAT_NANOS);
             });
-        } finally {
-            lock.unlock();
-        }
+        });
         return due;
     }
 
     private boolean stopIfIdle() {
-        lock.lock();
+        watched.lockAll();
         try {
-            running = !watched.isEmpty();
-            return !running;
+            running.set(false);
+            watched.forEach(part -> running.compareAndSet(false, !part.isEmpty()));
+            return !running.get();
         } finally {
-            lock.unlock();
+            watched.unlockAll();
         }
     }
 
@@ -150,12 +143,9 @@ public final class KeepAlive {
     }
 
     private void beatSoon(Timestamp start) {
-        lock.lock();
-        try {
-            long now = env.clock().nanos();
-            watched.computeIfPresent(start, (_, entry) -> entry.beatingAt(now));
-        } finally {
-            lock.unlock();
+        long now = env.clock().nanos();
+        try (Stripe<SortedMap<Timestamp, Watched>> stripe = watched.lock(start.value())) {
+            stripe.part().computeIfPresent(start, (_, entry) -> entry.beatingAt(now));
         }
     }
 }

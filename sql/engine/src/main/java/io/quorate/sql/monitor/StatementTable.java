@@ -7,12 +7,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /// The totals of the statements that ran on this node. When it is full, the tenth that ran least recently is dropped.
 /// For any thread.
 final class StatementTable {
     static final int ENTRIES_MAX = 1_000;
+    private static final int STRIPES = 8;
 
     private static final int PLAN_CHARS_MAX = 4 << 10;
 
@@ -74,7 +78,7 @@ final class StatementTable {
         if (entries.size() >= ENTRIES_MAX) {
             // Sorts copies: the times change meanwhile.
             entries.values().stream()
-                    .map(entry -> Map.entry(entry.key, entry.usedNanos - fresh.usedNanos))
+                    .map(entry -> Map.entry(entry.key, entry.usedNanos() - fresh.usedNanos()))
                     .sorted(Comparator.comparingLong(Map.Entry::getValue))
                     .limit(ENTRIES_MAX / 10)
                     .forEach(oldest -> entries.remove(oldest.getKey()));
@@ -88,53 +92,108 @@ final class StatementTable {
         final StatementKey key;
         final String query;
         volatile String plan = "";
+        private final AtomicLong planDueNanos;
+
+        /// One until two threads collide, and then one for each stripe of threads.
+        private volatile List<Counters> stripes;
+
+        Entry(StatementKey key, String query, long nowNanos) {
+            this.key = key;
+            this.query = query;
+            planDueNanos = new AtomicLong(nowNanos);
+            stripes = List.of(new Counters(nowNanos));
+        }
+
+        /// Returns whether the caller is to print the run's plan.
+        boolean add(StatementRun run, long nowNanos) {
+            List<Counters> all = stripes;
+            Counters counters = all.get((int) (Thread.currentThread().threadId() % all.size()));
+            if (!counters.lock.tryLock()) {
+                if (all.size() == 1) {
+                    addStripes(nowNanos);
+                }
+                counters.lock.lock();
+            }
+            try {
+                counters.add(run, nowNanos);
+            } finally {
+                counters.lock.unlock();
+            }
+            long dueNanos = planDueNanos.get();
+            return !run.hasFailed()
+                    && nowNanos - dueNanos >= 0
+                    && run.sql().length() <= PLANNED_SQL_CHARS_MAX
+                    && planDueNanos.compareAndSet(dueNanos, nowNanos + PLAN_AGE_NANOS_MAX);
+        }
+
+        private synchronized void addStripes(long nowNanos) {
+            stripes =
+                    Stream.concat(stripes.stream(), Stream.generate(() -> new Counters(nowNanos)))
+                            .limit(STRIPES)
+                            .toList();
+        }
+
+        long usedNanos() {
+            long latest = stripes.getFirst().usedNanos;
+            for (Counters each : stripes) {
+                latest += Math.max(0, each.usedNanos - latest);
+            }
+            return latest;
+        }
+
+        StatementTotals totals() {
+            return stripes.stream()
+                    .map(each -> each.totals(this))
+                    .reduce(StatementTotals::plus)
+                    .orElseThrow();
+        }
+    }
+
+    private static final class Counters {
         volatile long usedNanos;
 
-        // Guarded by this entry's monitor.
-        private long planDueNanos;
+        /// Guards the fields below.
+        final ReentrantLock lock = new ReentrantLock();
+
         private final Timing.Builder planning = new Timing.Builder();
         private final Timing.Builder execution = new Timing.Builder();
         private long rows;
         private long errors;
         private long roundTrips;
 
-        Entry(StatementKey key, String query, long nowNanos) {
-            this.key = key;
-            this.query = query;
+        Counters(long nowNanos) {
             usedNanos = nowNanos;
-            planDueNanos = nowNanos;
         }
 
-        /// Returns whether the caller is to print the run's plan.
-        synchronized boolean add(StatementRun run, long nowNanos) {
+        void add(StatementRun run, long nowNanos) {
             usedNanos = nowNanos;
             if (run.planningNanos() >= 0) {
                 planning.add(run.planningNanos());
             }
             if (run.hasFailed()) {
                 errors++;
-                return false;
+                return;
             }
             execution.add(run.executionNanos());
             rows += run.rows();
             roundTrips += run.roundTrips();
-            if (nowNanos - planDueNanos < 0 || run.sql().length() > PLANNED_SQL_CHARS_MAX) {
-                return false;
-            }
-            planDueNanos = nowNanos + PLAN_AGE_NANOS_MAX;
-            return true;
         }
 
-        synchronized StatementTotals totals() {
-            return new StatementTotals(
-                    key,
-                    query,
-                    plan,
-                    planning.build(),
-                    execution.build(),
-                    rows,
-                    errors,
-                    roundTrips);
+        StatementTotals totals(Entry entry) {
+            lock.lock();
+            try {
+                return new StatementTotals(
+                        entry.key,
+                        entry.query,
+                        entry.plan,
+                        planning.build(),
+                        execution.build(),
+                        rows,
+                        errors,
+                        roundTrips);
+            } finally {
+                lock.unlock();
+            }
         }
     }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.within;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Clock;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +61,22 @@ class StatementTableTest {
                 .isZero();
         in.expectEnd();
         assertThat(new ByteReader(wire.toSlice()).getByte()).isEqualTo(1);
+    }
+
+    @Test
+    void concurrentRunsAreAllCounted() {
+        try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
+            for (int thread = 0; thread < 8; thread++) {
+                threads.execute(() -> {
+                    for (int i = 0; i < 50_000; i++) {
+                        table.add(run(1 + i / 5_000, 1));
+                    }
+                });
+            }
+        }
+        assertThat(table.totals())
+                .hasSize(10)
+                .allMatch(each -> each.execution().count() == 40_000 && each.rows() == 40_000);
     }
 
     private static StatementRun run(long queryId, long millis) {

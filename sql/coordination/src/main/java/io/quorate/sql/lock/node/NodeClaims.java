@@ -3,6 +3,8 @@ package io.quorate.sql.lock.node;
 import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.StripedLock;
+import io.quorate.common.internal.StripedLock.Stripe;
 import io.quorate.sql.lock.model.Claim;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.lock.model.LockSpace;
@@ -24,20 +26,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The claims of a node's sessions in one space, and what the host knows of them. For any thread; never blocks.
+///
+/// A weak lock on an unmarked table takes only its session's stripe, and is recorded there. Everything else takes all stripes
+/// and first moves those claims to the main table. So a claim either sees a new mark, or is reported to the host with it.
 final class NodeClaims {
     /// Bounds the host's memory and the size of a report.
     private static final int REQUESTS_MAX = 100_000;
+
+    private static final int STRIPES = 16;
 
     private final LockSpace space;
     private final Clock clock;
 
     /// Guards all fields below.
-    private final ReentrantLock lock = new ReentrantLock();
+    private final StripedLock<FastPath> lock;
 
     private final Map<LockTag, Map<Long, LocalClaim>> claims = new LinkedHashMap<>();
     private final Map<LockTag, Integer> marks = new HashMap<>();
@@ -56,7 +62,7 @@ final class NodeClaims {
     private long term;
     private long sequence;
     private long marksSeen;
-    private long nextId;
+
     private int requests;
     private int undecided;
     private long usedNanos;
@@ -72,7 +78,23 @@ final class NodeClaims {
     /// A report in flight.
     record Report(LockSync sync, long changes, long sentNanos) {}
 
+    /// The claims that one stripe has granted, and its own series of ids.
+    private static final class FastPath {
+        final Set<LocalClaim> claims = new LinkedHashSet<>();
+        private long lastId;
+
+        FastPath(int stripe) {
+            lastId = stripe;
+        }
+
+        long nextId() {
+            lastId += STRIPES;
+            return lastId;
+        }
+    }
+
     NodeClaims(LockSpace space, Clock clock) {
+        lock = new StripedLock<>(space == LockSpace.TABLES ? STRIPES : 1, FastPath::new);
         this.space = space;
         this.clock = clock;
     }
@@ -81,26 +103,32 @@ final class NodeClaims {
     /// can be relied on.
     @Nullable LocalClaim add(
             LocalClaim.Owner owner, LockTag tag, TableLockMode mode, Claim.State wanted) {
-        lock.lock();
+        long id;
+        try (Stripe<FastPath> stripe = lock.lock(owner.processId())) {
+            id = stripe.part().nextId();
+            LockLease current = isLocal(tag, mode, wanted) ? trustedLease(clock.bootNanos()) : null;
+            if (current != null) {
+                LocalClaim claim = new LocalClaim(id, owner, tag, mode, Claim.State.HELD, current);
+                stripe.part().claims.add(claim);
+                return claim;
+            }
+        }
+        lockAll();
         try {
             long nowNanos = clock.bootNanos();
-            LockLease current = lease;
+            LockLease current = trustedLease(nowNanos);
             usedNanos = nowNanos;
-            if (current == null || !hasMarks || !current.isTrusted(nowNanos)) {
+            if (current == null) {
                 return null;
             }
-            boolean isLocal =
-                    mode.isWeak()
-                            && tag instanceof LockTag.Relation
-                            && wanted != Claim.State.OBSERVING
-                            && !isMarked(tag, mode);
+            boolean isLocal = isLocal(tag, mode, wanted);
             if (!isLocal && requests >= REQUESTS_MAX) {
                 throw new QuorateException(ErrorCode.OUT_OF_MEMORY, "out of memory for locks")
                         .withDetail("The sessions of a node may hold " + REQUESTS_MAX + " locks.");
             }
             Claim.State state = isLocal ? Claim.State.HELD : wanted;
-            LocalClaim claim = new LocalClaim(++nextId, owner, tag, mode, state, current);
-            claims.computeIfAbsent(tag, _ -> new LinkedHashMap<>()).put(claim.id, claim);
+            LocalClaim claim = new LocalClaim(id, owner, tag, mode, state, current);
+            insert(claim);
             if (!isLocal) {
                 claim.isShared = true;
                 claim.requestedMillis = clock.wallMillis();
@@ -110,19 +138,49 @@ final class NodeClaims {
             }
             return claim;
         } finally {
-            lock.unlock();
+            lock.unlockAll();
         }
+    }
+
+    private boolean isLocal(LockTag tag, TableLockMode mode, Claim.State wanted) {
+        return mode.isWeak()
+                && tag instanceof LockTag.Relation
+                && wanted != Claim.State.OBSERVING
+                && !isMarked(tag, mode);
+    }
+
+    private @Nullable LockLease trustedLease(long nowNanos) {
+        return lease != null && hasMarks && lease.isTrusted(nowNanos) ? lease : null;
+    }
+
+    private void insert(LocalClaim claim) {
+        claims.computeIfAbsent(claim.tag(), _ -> new LinkedHashMap<>()).put(claim.id, claim);
     }
 
     /// Releases or withdraws claims. True if the host has to hear of it.
     boolean remove(List<LocalClaim> gone) {
-        lock.lock();
+        if (gone.isEmpty() || removeFromStripe(gone)) {
+            return false;
+        }
+        lockAll();
         try {
             long before = changes;
             gone.forEach(this::drop);
             return changes != before;
         } finally {
-            lock.unlock();
+            lock.unlockAll();
+        }
+    }
+
+    /// Whether all were still in the stripe of the first.
+    private boolean removeFromStripe(List<LocalClaim> gone) {
+        try (Stripe<FastPath> stripe = lock.lock(gone.getFirst().owner.processId())) {
+            for (LocalClaim claim : gone) {
+                if (!stripe.part().claims.remove(claim)) {
+                    return false;
+                }
+            }
+            return true;
         }
     }
 
@@ -142,11 +200,11 @@ final class NodeClaims {
 
     /// A number for [#isReported] that stands for all changes so far.
     long changes() {
-        return get(() -> changes);
+        return peek(() -> changes);
     }
 
     boolean isReported(long change) {
-        return get(() -> reported >= change);
+        return peek(() -> reported >= change);
     }
 
     long grants() {
@@ -154,11 +212,11 @@ final class NodeClaims {
     }
 
     boolean isContended(LockTag tag, TableLockMode mode) {
-        return get(() -> !hasMarks || isMarked(tag, mode));
+        return peek(() -> !hasMarks || isMarked(tag, mode));
     }
 
     boolean hasLease() {
-        return get(() -> lease != null);
+        return peek(() -> lease != null);
     }
 
     boolean isIdleFor(long nanos) {
@@ -210,7 +268,7 @@ final class NodeClaims {
 
     /// Gives the lease up, and returns what tells the host. Null if it has none, or has claims.
     @Nullable LockSync leave() {
-        lock.lock();
+        lockAll();
         try {
             LockLease current = lease;
             if (current == null || !claims.isEmpty()) {
@@ -219,7 +277,7 @@ final class NodeClaims {
             loseLease();
             return new LockSync(space, current.id, term, ++sequence, 0, Intent.LEAVE, Map.of());
         } finally {
-            lock.unlock();
+            lock.unlockAll();
         }
     }
 
@@ -386,21 +444,36 @@ final class NodeClaims {
         changes++;
     }
 
+    private void lockAll() {
+        lock.lockAll();
+        lock.forEach(stripe -> {
+            stripe.claims.forEach(this::insert);
+            stripe.claims.clear();
+        });
+    }
+
+    /// Reads anything but the claims.
+    private <T> T peek(Supplier<T> read) {
+        try (Stripe<FastPath> _ = lock.lock(Thread.currentThread().threadId())) {
+            return read.get();
+        }
+    }
+
     private <T> T get(Supplier<T> read) {
-        lock.lock();
+        lockAll();
         try {
             return read.get();
         } finally {
-            lock.unlock();
+            lock.unlockAll();
         }
     }
 
     private void run(Runnable change) {
-        lock.lock();
+        lockAll();
         try {
             change.run();
         } finally {
-            lock.unlock();
+            lock.unlockAll();
         }
     }
 }

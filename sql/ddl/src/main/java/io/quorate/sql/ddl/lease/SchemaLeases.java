@@ -5,17 +5,20 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.internal.StripedLock;
+import io.quorate.common.internal.StripedLock.Stripe;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,13 +40,19 @@ public final class SchemaLeases {
     private static final long CONFIRMED_NANOS = ClusterMeta.LEASE_GRACE_NANOS / 2;
 
     private static final long RENEW_BEFORE_COMMIT_MILLIS = 1_000;
+    private static final int STRIPES = 16;
 
     private final Env env;
     private final TimestampOracle oracle;
     private final ClusterMeta meta;
-    private final ReentrantLock lock = new ReentrantLock();
+
+    /// Its parts are the commits in flight. A commit checks the catalog and registers under one stripe, so a new catalog or a
+    /// dropped lease, which take all stripes, comes wholly before or after.
+    private final StripedLock<Map<SchemaPin, Commit>> lock =
+            new StripedLock<>(STRIPES, _ -> new LinkedHashMap<>());
+
     private final TreeMap<Long, Timestamp> leases = new TreeMap<>(); // guarded by lock
-    private final Map<SchemaPin, Commit> commits = new LinkedHashMap<>(); // guarded by lock
+
     private long droppedBelow; // guarded by lock
     private volatile @Nullable Catalog current;
 
@@ -76,7 +85,7 @@ public final class SchemaLeases {
 
     /// Makes a committed catalog the current one; false if it is not newer. [#transferOld] has to follow.
     public boolean install(Catalog committed) {
-        lock.lock();
+        lock.lockAll();
         try {
             Catalog known = current;
             if (known != null && known.version() >= committed.version()) {
@@ -86,7 +95,7 @@ public final class SchemaLeases {
             moveCommits();
             return true;
         } finally {
-            lock.unlock();
+            lock.unlockAll();
         }
     }
 
@@ -100,12 +109,12 @@ public final class SchemaLeases {
     public boolean giveUpBelow(long version) {
         long release;
         boolean isGivenUp;
-        lock.lock();
+        lock.lockAll();
         try {
             release = dropUnused();
             isGivenUp = droppedBelow >= version;
         } finally {
-            lock.unlock();
+            lock.unlockAll();
         }
         if (release > 0 && release != version) {
             transferTo(release);
@@ -143,7 +152,8 @@ public final class SchemaLeases {
             if (version >= newest.version()) {
                 newest = new Renewal(version, until, askedNanos);
             }
-            commits.values().removeIf(commit -> oracle.lastSeen().isAfter(commit.limit()));
+            lock.forEach(commits ->
+                    commits.values().removeIf(commit -> oracle.lastSeen().isAfter(commit.limit())));
             moveCommits();
             return true;
         });
@@ -203,23 +213,25 @@ public final class SchemaLeases {
 
     /// Not for a commit of unknown outcome, which may still arrive.
     public void endCommit(SchemaPin pin) {
-        update(() -> commits.remove(pin) != null);
+        updateCommit(pin, commits -> commits.remove(pin) != null);
     }
 
     private Timestamp leaseFor(SchemaPin pin) {
-        return update(() -> {
-            Catalog now = loaded();
-            Timestamp until = leases.get(now.version());
-            if (until == null || !pin.mayCommitIn(now)) {
-                return Timestamp.ZERO;
-            }
-            Commit earlier = commits.get(pin);
-            if (earlier != null && earlier.limit().isAfter(until)) {
-                return earlier.limit();
-            }
-            commits.put(pin, new Commit(now.version(), until));
-            return until;
-        });
+        return updateCommit(
+                pin,
+                commits -> {
+                    Catalog now = loaded();
+                    Timestamp until = leases.get(now.version());
+                    if (until == null || !pin.mayCommitIn(now)) {
+                        return Timestamp.ZERO;
+                    }
+                    Commit earlier = commits.get(pin);
+                    if (earlier != null && earlier.limit().isAfter(until)) {
+                        return earlier.limit();
+                    }
+                    commits.put(pin, new Commit(now.version(), until));
+                    return until;
+                });
     }
 
     private Catalog loaded() {
@@ -236,12 +248,13 @@ public final class SchemaLeases {
         }
         Timestamp until = now == null ? null : leases.get(now.version());
         if (now != null && until != null) {
-            commits.replaceAll((pin, commit) ->
-                    commit.version() < now.version()
-                                    && !commit.limit().isAfter(until)
-                                    && pin.mayCommitIn(now)
-                            ? new Commit(now.version(), commit.limit())
-                            : commit);
+            lock.forEach(commits ->
+                    commits.replaceAll((pin, commit) ->
+                            commit.version() < now.version()
+                                            && !commit.limit().isAfter(until)
+                                            && pin.mayCommitIn(now)
+                                    ? new Commit(now.version(), commit.limit())
+                                    : commit));
         }
     }
 
@@ -249,12 +262,12 @@ public final class SchemaLeases {
     private <T> T update(Supplier<T> change) {
         T result;
         long release;
-        lock.lock();
+        lock.lockAll();
         try {
             result = change.get();
             release = dropUnused();
         } finally {
-            lock.unlock();
+            lock.unlockAll();
         }
         if (release > 0) {
             transferTo(release);
@@ -262,16 +275,32 @@ public final class SchemaLeases {
         return result;
     }
 
+    /// As [#update], under the pin's stripe alone unless an old lease is left.
+    private <T> T updateCommit(SchemaPin pin, Function<Map<SchemaPin, Commit>, T> change) {
+        T result;
+        try (Stripe<Map<SchemaPin, Commit>> stripe = lock.lock(pin.hashCode())) {
+            result = change.apply(stripe.part());
+            if (!hasOldLease()) {
+                return result;
+            }
+        }
+        transferOld();
+        return result;
+    }
+
+    private boolean hasOldLease() {
+        Catalog now = current;
+        return now != null && !leases.isEmpty() && leases.firstKey() < now.version();
+    }
+
     /// Returns the version below which leases were dropped; 0 if none was.
     private long dropUnused() {
-        Catalog now = current;
-        if (now == null || leases.isEmpty() || leases.firstKey() >= now.version()) {
+        if (!hasOldLease()) {
             return 0;
         }
-        long oldest = now.version();
-        for (Commit commit : commits.values()) {
-            oldest = Math.min(oldest, commit.version());
-        }
+        LongSummaryStatistics inUse = new LongSummaryStatistics();
+        lock.forEach(commits -> commits.values().forEach(commit -> inUse.accept(commit.version())));
+        long oldest = Math.min(loaded().version(), inUse.getMin());
         if (leases.firstKey() >= oldest) {
             return 0;
         }
