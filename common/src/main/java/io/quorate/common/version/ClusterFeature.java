@@ -62,6 +62,7 @@ public enum ClusterFeature {
     SNAPSHOT_TRANSFERS(4, "a compressed or delegated snapshot"),
     LONG_TRANSACTIONS(4, "a transaction of over an hour"),
     JOBS(4, "a job on several nodes"),
+    SIZE_PLACEMENT(4, "placement by size"),
     ;
 
     private final int since;

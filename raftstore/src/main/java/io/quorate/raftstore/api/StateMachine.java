@@ -38,6 +38,11 @@ public interface StateMachine {
         return null;
     }
 
+    /// The approximate size of the state, by which placement balances. Asked of the leader, on any thread, up to once a second.
+    default long bytes() {
+        return 0;
+    }
+
     /// Whether applying this entry makes other groups. A replica then records that it is committed before they can promise
     /// anything, and makes them again after a crash whatever has become of its own group. Asked on any thread.
     default boolean makesGroups(ByteSlice data) {

@@ -168,6 +168,11 @@ public final class GroupHandle implements LocalGroup {
     }
 
     @Override
+    public long bytes() {
+        return replica.stateMachine().bytes();
+    }
+
+    @Override
     public @Nullable GroupId mergePartner() {
         return replica.stateMachine().mergePartner();
     }

@@ -33,6 +33,9 @@ public interface LocalGroup extends RaftGroup {
     /// As [io.quorate.raftstore.api.StateMachine#keys].
     @Nullable KeySpan keys();
 
+    /// As [io.quorate.raftstore.api.StateMachine#bytes].
+    long bytes();
+
     /// As [io.quorate.raftstore.api.StateMachine#mergePartner].
     @Nullable GroupId mergePartner();
 }

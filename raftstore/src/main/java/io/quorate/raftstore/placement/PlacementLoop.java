@@ -366,11 +366,13 @@ public final class PlacementLoop {
     private StoreReport report() {
         List<GroupReport> led = new ArrayList<>();
         List<GroupId> followed = new ArrayList<>();
+        List<LocalGroup> ledGroups = new ArrayList<>();
         Set<Membership> memberships = new HashSet<>();
         for (LocalGroup group : store.groups()) {
             GroupStatus status = group.status();
             GroupId id = group.id();
             if (status.leading()) {
+                ledGroups.add(group);
                 led.add(
                         new GroupReport(
                                 id,
@@ -393,7 +395,17 @@ public final class PlacementLoop {
                         .distinct()
                         .sorted()
                         .toList();
-        return new StoreReport(env.node(), led, followed, pins.report(), peers);
+        return new StoreReport(env.node(), led, followed, pins.report(), peers, sizesOf(ledGroups));
+    }
+
+    private StoreReport.@Nullable Sizes sizesOf(List<LocalGroup> led) {
+        if (!ClusterFeature.SIZE_PLACEMENT.isActive(env)) {
+            return null;
+        }
+        long diskBytes = env.disk().totalBytes();
+        return new StoreReport.Sizes(
+                diskBytes == Long.MAX_VALUE ? 0 : diskBytes,
+                led.stream().map(LocalGroup::bytes).toList());
     }
 
     /// Does not wait: the outcome shows in a later report.

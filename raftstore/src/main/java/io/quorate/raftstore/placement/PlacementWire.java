@@ -4,6 +4,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.RecordCodec;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.placement.report.Greeting;
@@ -23,6 +24,9 @@ final class PlacementWire {
 
     /// Of a greeting that begins with the node's usage.
     private static final int USAGE_VERSION = 4;
+
+    /// Of a report that ends with sizes.
+    private static final int SIZES_VERSION = 4;
 
     private static final Codec<Greeting> WITHOUT_USAGE =
             Codecs.record(Greeting.class)
@@ -44,17 +48,17 @@ final class PlacementWire {
                             Greeting.class,
                             Codecs.of(PlacementWire::writeWithUsage, PlacementWire::readWithUsage));
 
-    /// Leaves out each group's leader, which is the reporting node.
     private static final Codec<StoreReport> REPORTS =
-            Codecs.mapped(
-                    Codecs.record(StoreReport.class)
-                            .with(
-                                    "led",
-                                    Codecs.list(
-                                            Codecs.record(GroupReport.class)
-                                                    .without("leader", new NodeId(1)))),
-                    report -> report,
-                    PlacementWire::withLeaders);
+            Codecs.tagged(StoreReport.class)
+                    .with(
+                            VERSION,
+                            StoreReport.class,
+                            report -> report.sizes() == null,
+                            withoutLeaders(Codecs.record(StoreReport.class).without("sizes", null)))
+                    .with(
+                            SIZES_VERSION,
+                            StoreReport.class,
+                            withoutLeaders(Codecs.record(StoreReport.class)));
 
     private static final Codec<Operator.Step> STEPS =
             Codecs.tagged(Operator.Step.class)
@@ -71,7 +75,7 @@ final class PlacementWire {
             new Network.Service<>("store-greeting", GREETINGS, GREETINGS);
 
     static final Network.Service<Boolean, StoreReport> REPORT =
-            new Network.Service<>("store-report", NOTHING, Codecs.versioned(VERSION, REPORTS));
+            new Network.Service<>("store-report", NOTHING, REPORTS);
 
     static final Network.Service<List<Operator>, Boolean> OPERATORS =
             new Network.Service<>(
@@ -110,6 +114,17 @@ final class PlacementWire {
                 rest.map());
     }
 
+    /// Leaves out each group's leader, which is the reporting node.
+    private static Codec<StoreReport> withoutLeaders(RecordCodec<StoreReport> fields) {
+        return Codecs.mapped(
+                fields.with(
+                        "led",
+                        Codecs.list(
+                                Codecs.record(GroupReport.class).without("leader", new NodeId(1)))),
+                report -> report,
+                PlacementWire::withLeaders);
+    }
+
     private static StoreReport withLeaders(StoreReport report) {
         List<GroupReport> led = new ArrayList<>();
         for (GroupReport group : report.led()) {
@@ -125,6 +140,11 @@ final class PlacementWire {
                             group.mergePartner()));
         }
         return new StoreReport(
-                report.node(), led, report.followed(), report.pins(), report.peers());
+                report.node(),
+                led,
+                report.followed(),
+                report.pins(),
+                report.peers(),
+                report.sizes());
     }
 }

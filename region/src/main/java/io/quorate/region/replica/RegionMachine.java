@@ -327,6 +327,11 @@ final class RegionMachine implements StateMachine {
     }
 
     @Override
+    public long bytes() {
+        return size.approximateBytes(() -> descriptor.range());
+    }
+
+    @Override
     public @Nullable GroupId mergePartner() {
         RegionId wanted = partner;
         return wanted == null ? null : wanted.group();

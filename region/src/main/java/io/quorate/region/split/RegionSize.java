@@ -35,6 +35,11 @@ public final class RegionSize {
     /// A region is counted again once sweeps have removed this part of it.
     private static final int SWEPT_SHARE = 8;
 
+    /// An approximation lasts until so much was written, or for so many calls: compactions change the estimate too.
+    private static final long APPROXIMATION_BYTES = 8 << 20;
+
+    private static final int APPROXIMATION_CALLS = 128;
+
     private final StorageEngine engine;
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong removals = new AtomicLong();
@@ -47,6 +52,11 @@ public final class RegionSize {
 
     /// The last result of [#bytes].
     private volatile @Nullable Measure counted;
+
+    /// The last result of [#approximateBytes], and how often that was called.
+    private volatile @Nullable Measure approximated;
+
+    private final AtomicLong approximations = new AtomicLong();
 
     /// @param removals the counter before measuring, as `written`
     private record Measure(long bytes, boolean scanned, long removals, long written) {}
@@ -141,6 +151,26 @@ public final class RegionSize {
         return known.scanned()
                 ? known.bytes() + Math.max(0, writtenNow - known.written())
                 : Math.max(known.bytes(), estimate(engine, range));
+    }
+
+    /// The engine's estimate, cached, for placement. For any thread.
+    public long approximateBytes(Supplier<KeyRange> region) {
+        long removalsNow = removals.get();
+        long writtenNow = written.get();
+        KeyRange range = region.get();
+        Measure known = approximated;
+        // The hash keeps a store's regions from all expiring in the same report.
+        boolean hasExpired =
+                (approximations.incrementAndGet() + range.start().hashCode()) % APPROXIMATION_CALLS
+                        == 0;
+        if (known == null
+                || known.removals() != removalsNow
+                || writtenNow - known.written() >= APPROXIMATION_BYTES
+                || (hasExpired && known.bytes() >= APPROXIMATION_BYTES)) {
+            known = new Measure(estimate(engine, range), false, removalsNow, writtenNow);
+            approximated = known;
+        }
+        return known.bytes();
     }
 
     /// Whether the range has at most so many write records.

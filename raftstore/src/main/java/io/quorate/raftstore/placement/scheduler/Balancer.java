@@ -4,38 +4,40 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Evens out the number of replicas per node, apart from the extra ones of the [Home]. Each move narrows the gap between
-/// two nodes without reversing it, so moves come to an end.
+/// Evens out the nodes' [weights][PlannedGroup#weightOn], apart from the extra replicas of the [Home]. Each move leaves
+/// both nodes lighter than the heavier one was, so moves come to an end.
 final class Balancer {
-    /// Counts may differ by one, or by this share of the mean.
-    private static final double COUNT_TOLERANCE = 0.05;
+    /// Weights may differ by one, or by this share of the mean.
+    private static final double TOLERANCE = 0.05;
 
-    /// A replica that was moved for capacity widens a gap by this much, and must stay until its node leads.
+    /// A replica that was moved for capacity widens a gap by so many times its weight, and must stay until its node leads.
     private static final int SPREAD_GAP = 2;
+
+    /// A gap must exceed so many times the replica's weight. Then a small error in sizes cannot make it move back.
+    private static final double HYSTERESIS = 1.5;
 
     private final Plan plan;
     private final double gapMax;
 
     Balancer(Plan plan) {
         this.plan = plan;
-        double mean = plan.usable.stream().mapToLong(node -> node.replicas).average().orElse(0);
-        gapMax = Math.max(1, COUNT_TOLERANCE * mean);
+        double mean = plan.usable.stream().mapToLong(node -> node.weight).average().orElse(0);
+        gapMax = Math.max(1, TOLERANCE * mean);
     }
 
     /// Groups without load move first.
     ///
     /// @param hasSpread whether leaders could be spread in this round
     void balance(boolean hasSpread) {
-        int replicasMin = plan.targets.replicasMin();
+        long weightMin = plan.targets.weightMin();
         for (boolean isLoaded : new boolean[] {false, true}) {
             for (PlannedGroup group : plan.groups) {
                 boolean awaitsSpread = isLoaded && !hasSpread && group.leader.isShort();
                 if ((group.report.load() > 0) == isLoaded
                         && group.mayBeBalanced()
                         && plan.canFill(group)
-                        && moveReplica(
-                                group, replicasMin, gapMax + (awaitsSpread ? SPREAD_GAP : 0))) {
-                    replicasMin = plan.targets.replicasMin();
+                        && moveReplica(group, weightMin, awaitsSpread)) {
+                    weightMin = plan.targets.weightMin();
                 }
             }
         }
@@ -53,16 +55,18 @@ final class Balancer {
         return least;
     }
 
-    private boolean moveReplica(PlannedGroup group, int replicasMin, double gap) {
+    private boolean moveReplica(PlannedGroup group, long weightMin, boolean awaitsSpread) {
         for (StoreTally source : group.voters) {
             long weight = group.weightOf(source);
-            if (weight - replicasMin <= gap
+            long slack = awaitsSpread ? SPREAD_GAP * group.weightOn(source) : 0;
+            if (weight - weightMin <= slack + gapMax
                     || (source == group.leader && !group.leaderMayLeave())) {
                 continue;
             }
             StoreTally target = plan.targets.choose(group, source, false);
             if (target != null
-                    && weight - target.replicas > gap
+                    && weight - target.weight
+                            > slack + Math.max(gapMax, HYSTERESIS * group.weightOn(target))
                     && group.keepsSpread(source, target)) {
                 plan.addLearner(group, target, group.leaverFor(target));
                 return true;

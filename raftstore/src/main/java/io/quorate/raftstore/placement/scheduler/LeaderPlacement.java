@@ -50,8 +50,10 @@ final class LeaderPlacement {
         Usage usage = home.usage;
         boolean isWanted =
                 plan.groups.size() <= Home.EXTRA_REPLICAS
-                        || (group.isHot() && group.weightOf(home) < plan.targets.replicasMin());
-        boolean fits = usage != null && usage.hasAmpleRoom() && home.extraReplicas > 0;
+                        || (group.isHot()
+                                && group.weightOf(home) + group.weightOn(home)
+                                        <= plan.targets.weightMin());
+        boolean fits = usage != null && usage.hasAmpleRoom() && home.extraWeight > 0;
         if ((group.isOracle() || (isWanted && fits))
                 && group.voters.stream().allMatch(voter -> voter.isSteady)) {
             addReplica(group, home);

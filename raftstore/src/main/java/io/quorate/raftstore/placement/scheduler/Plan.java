@@ -32,6 +32,9 @@ final class Plan {
     /// An explicit transfer to a node without a replica brings one there, if it was asked for within this time.
     private static final long FRESH_PIN_MILLIS = 60_000;
 
+    /// Bounds how much larger or smaller than the median a disk counts. Elastic file systems report exabytes.
+    private static final double DISK_RATIO_MAX = 8;
+
     final List<PlannedGroup> groups = new ArrayList<>();
     final List<StoreTally> usable = new ArrayList<>();
     final Targets targets;
@@ -51,6 +54,7 @@ final class Plan {
             }
         }
         Map<GroupId, PlannedGroup> byId = readGroups();
+        readDisks();
         groups.forEach(Plan::count);
         stores.values()
                 .forEach(node -> node.usePerLoad = node.use / (double) Math.max(1, node.load));
@@ -73,7 +77,7 @@ final class Plan {
     /// Begins to move a replica from `source`, or to add one.
     void addLearner(PlannedGroup group, StoreTally target, @Nullable StoreTally source) {
         group.leader.outgoing++;
-        targets.adjust(target, group.isOracle() ? 0 : 1, 1);
+        targets.adjust(target, group.weightOn(target), 1);
         if (source != null) {
             release(group, source);
         }
@@ -82,7 +86,7 @@ final class Plan {
 
     /// Notes that the node loses its replica.
     void release(PlannedGroup group, StoreTally node) {
-        targets.adjust(node, group.isOracle() ? 0 : -1, 0);
+        targets.adjust(node, -group.weightOn(node), 0);
     }
 
     void change(PlannedGroup group, MemberChange change) {
@@ -144,8 +148,13 @@ final class Plan {
         Map<GroupId, PlannedGroup> byId =
                 LinkedHashMap.newLinkedHashMap(
                         state.reports().stream().mapToInt(report -> report.led().size()).sum());
+        // Groups are counted, not weighed, until every node reports sizes.
+        boolean hasSizes = state.reports().stream().allMatch(report -> report.sizes() != null);
         for (StoreReport report : state.reports()) {
-            for (GroupReport group : report.led()) {
+            StoreReport.Sizes sizes = hasSizes ? report.sizes() : null;
+            for (int i = 0; i < report.led().size(); i++) {
+                GroupReport group = report.led().get(i);
+                long bytes = sizes == null ? 0 : sizes.ledBytes().get(i);
                 KeySpan keys = group.keys();
                 int wanted =
                         policy == null
@@ -154,12 +163,32 @@ final class Plan {
                 byId.merge(
                         group.id(),
                         new PlannedGroup(
-                                group, Math.max(wanted, state.config().replicas()), this::store),
+                                group,
+                                bytes,
+                                Math.max(wanted, state.config().replicas()),
+                                this::store),
                         (one, other) -> one.report.term() > other.report.term() ? one : other);
             }
         }
         groups.addAll(byId.values());
         return byId;
+    }
+
+    private void readDisks() {
+        Map<NodeId, Long> disks = new HashMap<>();
+        for (StoreReport report : state.reports()) {
+            StoreReport.Sizes sizes = report.sizes();
+            if (sizes != null && sizes.diskBytes() > 0) {
+                disks.put(report.node(), sizes.diskBytes());
+            }
+        }
+        List<Long> sorted = disks.values().stream().sorted().toList();
+        disks.forEach((node, bytes) ->
+                store(node).byteScale =
+                        Math.clamp(
+                                (double) sorted.get(sorted.size() / 2) / bytes,
+                                1 / DISK_RATIO_MAX,
+                                DISK_RATIO_MAX));
     }
 
     private static void count(PlannedGroup group) {
@@ -169,11 +198,11 @@ final class Plan {
             group.leader.outgoing++;
         }
         if (!group.isOracle()) {
-            group.voters.forEach(voter -> voter.replicas++);
+            group.voters.forEach(voter -> voter.weight += group.weightOn(voter));
             group.leader.leaders++;
             group.leader.load += group.report.load();
             if (learner != null) {
-                learner.replicas++;
+                learner.weight += group.weightOn(learner);
             }
         }
     }
@@ -215,8 +244,16 @@ final class Plan {
         }
         StoreTally chosen = store(goal.home());
         chosen.isHome = true;
-        chosen.extraReplicas =
-                chosen.hasSpareRoom && !goal.isOverloaded() ? Home.EXTRA_REPLICAS : 0;
+        double meanWeight =
+                groups.stream()
+                        .filter(group -> !group.isOracle())
+                        .mapToLong(group -> group.weightOn(chosen))
+                        .average()
+                        .orElse(1);
+        chosen.extraWeight =
+                chosen.hasSpareRoom && !goal.isOverloaded()
+                        ? Math.round(Home.EXTRA_REPLICAS * meanWeight)
+                        : 0;
         goal.gathered().forEach(node -> store(node).isGathered = true);
         for (PlannedGroup group : groups) {
             StoreTally leader = group.leader;

@@ -14,11 +14,15 @@ final class PlannedGroup {
     /// Reads and log entries per second from which a group is hot.
     private static final long HOT_LOAD = 50;
 
+    /// The bytes that weigh as much as an empty replica.
+    private static final long UNIT_BYTES = 8 << 20;
+
     final GroupReport report;
     final StoreTally leader;
     final List<StoreTally> voters;
     final @Nullable StoreTally learner;
     final int wantedVoters;
+    private final long sizeUnits;
 
     /// The node that was asked to lead the group.
     @Nullable StoreTally pinned;
@@ -35,8 +39,10 @@ final class PlannedGroup {
     /// Whether the group gets no further operator in this round.
     boolean isBusy;
 
-    PlannedGroup(GroupReport report, int wantedVoters, Function<NodeId, StoreTally> stores) {
+    PlannedGroup(
+            GroupReport report, long bytes, int wantedVoters, Function<NodeId, StoreTally> stores) {
         this.report = report;
+        sizeUnits = bytes / UNIT_BYTES;
         this.wantedVoters = wantedVoters;
         Membership members = report.members();
         leader = stores.apply(report.leader());
@@ -86,9 +92,15 @@ final class PlannedGroup {
         return pinned == null && !isPaired && !isOracle() && (report.load() == 0 || leader.isHome);
     }
 
-    /// The node's replicas, as they count when this group is balanced.
-    int weightOf(StoreTally node) {
-        return node.replicas - (belongsHome ? (isHot() ? 2 : 1) * node.extraReplicas : 0);
+    /// What a replica adds to a node's weight: one for itself, so that small groups are spread by number, and its size
+    /// relative to the node's disk.
+    long weightOn(StoreTally node) {
+        return isOracle() ? 0 : 1 + Math.round(sizeUnits * node.byteScale);
+    }
+
+    /// The node's weight, as it counts when this group is balanced.
+    long weightOf(StoreTally node) {
+        return node.weight - (belongsHome ? (isHot() ? 2 : 1) * node.extraWeight : 0);
     }
 
     /// The voter that `successor` is to replace. If that is the leader, it hands over first.
@@ -102,7 +114,7 @@ final class PlannedGroup {
                 (belongsHome && successor.isHome)
                         || (leader.isShort() && pinned == null && report.load() > 0);
         boolean makesWay = isToLead && !keepsSpread(follower, successor);
-        boolean isSurplus = leaderMayLeave() && weightOf(leader) > successor.replicas;
+        boolean isSurplus = leaderMayLeave() && weightOf(leader) > successor.weight;
         return (makesWay || isSurplus) && keepsSpread(leader, successor) ? leader : follower;
     }
 
@@ -152,12 +164,12 @@ final class PlannedGroup {
         return weakest;
     }
 
-    /// Orders by health, then by voters in the same zone, then by replicas on the node.
+    /// Orders by health, then by voters in the same zone, then by the node's weight.
     private long weakness(StoreTally voter, @Nullable StoreTally successor) {
         int health = (voter.isLeaving() ? 2 : 0) + (voter.isLive ? 0 : 1);
         int crowding =
                 votersIn(voter.zone, voter)
                         + (successor != null && successor.zone.equals(voter.zone) ? 1 : 0);
-        return ((long) health << 48) + ((long) crowding << 32) + weightOf(voter);
+        return ((long) health << 58) + ((long) crowding << 48) + weightOf(voter);
     }
 }

@@ -26,8 +26,11 @@ final class StoreTally {
     /// Whether its leaders move to the home.
     boolean isGathered;
 
-    /// How many replicas it may hold beyond its share.
-    int extraReplicas;
+    /// How much weight it may hold beyond its share.
+    long extraWeight;
+
+    /// The median capacity of the disks, divided by that of its own.
+    double byteScale = 1;
 
     /// [Usage#recent] if it is short of capacity, else [Usage#sustained]: a lull gets it no leaders.
     double use;
@@ -35,7 +38,9 @@ final class StoreTally {
     /// What it uses for one operation a second, as reported.
     double usePerLoad;
 
-    int replicas;
+    /// The sum of its replicas' [weights][PlannedGroup#weightOn].
+    long weight;
+
     int leaders;
     long load;
 

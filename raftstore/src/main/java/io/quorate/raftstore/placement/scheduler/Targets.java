@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// nodes.
 final class Targets {
     private static final Comparator<StoreTally> EMPTIEST_FIRST =
-            Comparator.<StoreTally>comparingInt(node -> node.replicas)
+            Comparator.<StoreTally>comparingLong(node -> node.weight)
                     .thenComparing(node -> node.id);
 
     private final int incomingMax;
@@ -53,23 +53,23 @@ final class Targets {
     }
 
     /// Changes a node's counts, by which it is ordered here.
-    void adjust(StoreTally node, int replicas, int incoming) {
+    void adjust(StoreTally node, long weight, int incoming) {
         Zone zone = zones.get(node.zone);
         if (zone != null) {
             zone.setOf(node).remove(node);
         }
-        node.replicas += replicas;
+        node.weight += weight;
         node.incoming += incoming;
         offer(node);
     }
 
-    /// The fewest replicas on any open node with spare room.
-    int replicasMin() {
-        int fewest = Integer.MAX_VALUE;
+    /// The least weight of any open node with spare room.
+    long weightMin() {
+        long least = Long.MAX_VALUE;
         for (Zone zone : zones.values()) {
-            fewest = zone.open.isEmpty() ? fewest : Math.min(fewest, zone.open.first().replicas);
+            least = zone.open.isEmpty() ? least : Math.min(least, zone.open.first().weight);
         }
-        return fewest;
+        return least;
     }
 
     /// The emptiest node in the zones that spread the group best; null if there is none, or if those are all busy.

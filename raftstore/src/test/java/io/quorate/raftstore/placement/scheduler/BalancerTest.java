@@ -1,8 +1,10 @@
 package io.quorate.raftstore.placement.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.Usage;
 import java.lang.management.ManagementFactory;
@@ -10,7 +12,9 @@ import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -27,6 +31,74 @@ class BalancerTest {
         cluster.converge();
         assertEven(cluster);
         assertThat(cluster.replicaMoves).isLessThanOrEqualTo(225);
+    }
+
+    @Test
+    void bytesAreEvenedOutOnceAllNodesReportThemAndNoiseMovesNothingBack() {
+        ModelCluster cluster = new ModelCluster(1);
+        cluster.tellsUsage = false;
+        cluster.addNodes(6, 1);
+        cluster.addGroups(300, 6, 0);
+        cluster.converge();
+        Set<GroupId> large =
+                cluster.groups.stream()
+                        .filter(group -> group.members().contains(new NodeId(1)))
+                        .map(GroupReport::id)
+                        .collect(Collectors.toSet());
+        ToLongFunction<GroupReport> bytes =
+                group -> large.contains(group.id()) ? 500 << 20 : 1 << 20;
+        cluster.groupBytes = bytes;
+        cluster.withoutSizes.add(new NodeId(2));
+        assertThat(Scheduler.plan(cluster.state())).isEmpty();
+
+        cluster.withoutSizes.clear();
+        cluster.converge();
+        LongSummaryStatistics held = cluster.perNode(group -> group.members().all(), bytes);
+        assertThat((double) held.getMax() / held.getMin()).isLessThan(1.1);
+
+        int moves = cluster.replicaMoves;
+        SplittableRandom noise = new SplittableRandom(1);
+        cluster.groupBytes = group -> bytes.applyAsLong(group) * noise.nextInt(90, 111) / 100;
+        for (int i = 0; i < 30; i++) {
+            cluster.converge();
+        }
+        assertThat(cluster.replicaMoves - moves).isLessThan(20);
+    }
+
+    @Test
+    void aDiskOfTwiceTheSizeGetsTwiceTheBytes() {
+        ModelCluster cluster = new ModelCluster(1);
+        cluster.tellsUsage = false;
+        cluster.addNodes(9, 1);
+        cluster.addGroups(300, 9, 0);
+        cluster.groupBytes = _ -> 400 << 20;
+        cluster.diskBytes = node -> node.value() == 1 ? 2L << 40 : 1L << 40;
+        cluster.converge();
+        assertThat(cluster.groups)
+                .filteredOn(group -> group.members().contains(new NodeId(1)))
+                .hasSizeBetween(165, 190);
+    }
+
+    @Test
+    void randomSizesAndDisksComeToRest() {
+        for (long seed = 0; seed < Integer.getInteger("quorate.seeds", 40); seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            int nodes = 4 + random.nextInt(10);
+            ModelCluster cluster = new ModelCluster(seed);
+            cluster.addNodes(nodes, 1 + random.nextInt(4));
+            cluster.addGroups(1 + random.nextInt(300), 3 + random.nextInt(nodes - 2), 0);
+            for (int hot = random.nextInt(30); hot > 0; hot--) {
+                cluster.addGroups(1, 3, 50 + random.nextInt(5_000));
+            }
+            cluster.capacity = 2_000L + random.nextInt(50_000);
+            int[] draws = random.ints(400, 0, 10).toArray();
+            cluster.groupBytes = group -> 1L << (20 + draws[(int) group.id().value()]);
+            cluster.diskBytes = node -> (3L + draws[node.value()]) << 38;
+            assertThatCode(cluster::converge).as("seed %d", seed).doesNotThrowAnyException();
+            assertThat(cluster.replicaMoves)
+                    .as("seed %d", seed)
+                    .isLessThan(5 * cluster.groups.size());
+        }
     }
 
     @Test

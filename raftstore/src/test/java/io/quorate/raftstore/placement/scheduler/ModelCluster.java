@@ -18,8 +18,10 @@ import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.StoreReport;
 import io.quorate.raftstore.placement.report.Usage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -47,6 +49,12 @@ final class ModelCluster {
     long capacity = Long.MAX_VALUE;
 
     boolean isOneHost;
+
+    ToLongFunction<GroupReport> groupBytes = _ -> 0;
+    ToLongFunction<NodeId> diskBytes = _ -> 1L << 40;
+
+    /// The nodes that report no sizes, as before cluster version 4.
+    final Set<NodeId> withoutSizes = new HashSet<>();
 
     /// Whether the nodes tell their usage, as from cluster version 3.
     boolean tellsUsage = true;
@@ -195,11 +203,19 @@ final class ModelCluster {
                                 new ArrayList<>(),
                                 new ArrayList<>(),
                                 reports.isEmpty() ? pins : List.of(),
-                                List.of()));
+                                List.of(),
+                                withoutSizes.contains(node)
+                                        ? null
+                                        : new StoreReport.Sizes(
+                                                diskBytes.applyAsLong(node), new ArrayList<>())));
             }
         }
         for (GroupReport group : groups) {
             reports.get(group.leader()).led().add(group);
+            StoreReport.Sizes sizes = reports.get(group.leader()).sizes();
+            if (sizes != null) {
+                sizes.ledBytes().add(groupBytes.applyAsLong(group));
+            }
             for (NodeId member : group.members().all()) {
                 if (isLive(member) && !member.equals(group.leader())) {
                     reports.get(member).followed().add(group.id());

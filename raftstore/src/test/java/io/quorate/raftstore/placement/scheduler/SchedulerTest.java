@@ -136,7 +136,7 @@ class SchedulerTest {
                         true,
                         GROUP);
         StoreReport ofAnchor =
-                new StoreReport(one, List.of(anchor), List.of(), List.of(), List.of());
+                new StoreReport(one, List.of(anchor), List.of(), List.of(), List.of(), null);
         assertThat(plan(nodes, ReplicaPolicy.DEFAULT, ofAnchor, report(partner)))
                 .isEqualTo(expected);
     }
@@ -160,14 +160,16 @@ class SchedulerTest {
     @Test
     void aReplicaThatMissedItsRemovalIsEvicted() {
         StoreReport stale =
-                new StoreReport(new NodeId(4), List.of(), List.of(GROUP), List.of(), ids("1 2 4"));
+                new StoreReport(
+                        new NodeId(4), List.of(), List.of(GROUP), List.of(), ids("1 2 4"), null);
         assertThat(plan("1 2 3 4", null, report("1 2 3"), stale)).isEqualTo("evict 4");
     }
 
     @Test
     void aNodeIsDrainedOnlyWhenEveryKeyHasALeaderWithoutIt() {
         StoreReport lagging =
-                new StoreReport(new NodeId(2), List.of(), List.of(GROUP), List.of(), ids("1 2 4"));
+                new StoreReport(
+                        new NodeId(2), List.of(), List.of(GROUP), List.of(), ids("1 2 4"), null);
         StoreReport firstHalf = report("1 2 3", new KeySpan(ByteSlice.EMPTY, ByteSlice.utf8("m")));
         StoreReport secondHalf = report("2 1 3", new KeySpan(ByteSlice.utf8("m"), null));
         assertThat(state("1 2 3 4-", null, firstHalf, secondHalf).drained()).isEqualTo(ids("4"));
@@ -224,12 +226,12 @@ class SchedulerTest {
         NodeId leader = ids(text.substring(0, 1)).getFirst();
         Membership members = members(text);
         GroupReport group = new GroupReport(GROUP, leader, 1, members, keys, 0, true, null);
-        return new StoreReport(leader, List.of(group), List.of(), List.of(), members.all());
+        return new StoreReport(leader, List.of(group), List.of(), List.of(), members.all(), null);
     }
 
     private static StoreReport pin(int target, long ageMillis) {
         StoreReport.Pin pin = new StoreReport.Pin(GROUP, new NodeId(target), ageMillis);
-        return new StoreReport(new NodeId(2), List.of(), List.of(), List.of(pin), List.of());
+        return new StoreReport(new NodeId(2), List.of(), List.of(), List.of(pin), List.of(), null);
     }
 
     private static Membership members(String text) {

@@ -28,7 +28,9 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /// A cluster whose nodes have a fixed capacity, with clients that insert single rows at random as fast as they can.
@@ -40,11 +42,17 @@ final class LoadedCluster implements AutoCloseable {
         /// A row takes processor time on its region's leader.
         CPU,
         /// A row takes time on every replica, on the one thread that applies entries.
-        STORAGE
+        STORAGE,
+        /// Rows take no time, and regions have the sizes in `regionBytes`.
+        SPACE
     }
 
     final SimWorld world;
     final Cluster cluster;
+
+    /// By the regions' first keys, encoded as in the engine.
+    final Map<ByteSlice, Long> regionBytes = new HashMap<>();
+
     private final Limit limit;
     private final long rowNanos;
     private final List<ByteSlice> committed = new ArrayList<>();
@@ -217,17 +225,22 @@ final class LoadedCluster implements AutoCloseable {
         }
     }
 
-    private static ByteSlice key(int range, String row) {
+    static ByteSlice key(int range, String row) {
         return ByteSlice.utf8("row/%02d/%s".formatted(range, row));
     }
 
     private StorageEngine limited(Env env, StorageEngine engine) {
-        if (limit != Limit.STORAGE) {
+        if (limit == Limit.CPU) {
             return engine;
         }
         InvocationHandler handler =
                 (_, method, arguments) -> {
-                    if (arguments != null && arguments[0] instanceof EngineBatch batch) {
+                    if (limit == Limit.SPACE) {
+                        if (method.getName().equals("estimateBytes")
+                                && arguments[0] == StorageEngine.Family.DEFAULT) {
+                            return regionBytes.getOrDefault((ByteSlice) arguments[1], 0L);
+                        }
+                    } else if (arguments != null && arguments[0] instanceof EngineBatch batch) {
                         long rows =
                                 batch.writes().stream()
                                         .filter(write ->
