@@ -54,6 +54,7 @@ import io.quorate.region.replica.DeferredProposals;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
 import io.quorate.region.replica.ReplicaMetrics;
+import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
@@ -71,7 +72,6 @@ import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -152,7 +152,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         // A flush lets the log before it go.
         monitor = new EngineMonitor(env, engine, groups.diskReserve(), flushLoop::flushSoon);
         admission = new WriteAdmission(env, groups, monitor::backlog);
-        sweepLoop = new SweepLoop(env, replicas::get);
+        sweepLoop = new SweepLoop(env, env.resourceUse().processors(), replicas::get);
         reclaimLoop = new ReclaimLoop(env, engine, () -> !groups.diskReserve().isLow());
         ColumnCache columnCache =
                 new ColumnCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
@@ -174,7 +174,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         flushLoop,
                         ranges,
                         merged,
-                        new ReentrantReadWriteLock(),
+                        new InstallBarrier(),
                         sweepLoop,
                         options.garbageMin(),
                         groups.changes(),

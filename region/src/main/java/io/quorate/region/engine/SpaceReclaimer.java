@@ -27,6 +27,9 @@ final class SpaceReclaimer implements AutoCloseable {
     /// Less is not worth rewriting the files around it.
     private static final long GARBAGE_BYTES_MIN = 256 << 10;
 
+    /// A large store has more levels and larger files to rewrite, so the minimum grows to this part of it.
+    private static final long STORE_SHARE = 1 << 17;
+
     /// After a restart, a file's deletions are compacted if they are this part of the records that they overlap.
     private static final int DELETED_SHARE = 8;
 
@@ -119,9 +122,10 @@ final class SpaceReclaimer implements AutoCloseable {
 
     private List<Garbage> worthCompacting(List<Garbage> ranges) throws RocksDBException {
         List<Garbage> worthwhile = new ArrayList<>();
+        long storeBytes = db.getAggregatedLongProperty("rocksdb.live-sst-files-size");
         for (Garbage range : joined(ranges, fileBytes)) {
             if (engine.storedBytes(range.family(), range.lower(), range.upper())
-                    >= GARBAGE_BYTES_MIN) {
+                    >= Math.max(GARBAGE_BYTES_MIN, storeBytes / STORE_SHARE)) {
                 worthwhile.add(range);
             }
         }

@@ -146,13 +146,44 @@ public final class VersionEngine implements StorageEngine {
                 deletesRecords |= write.value() == null;
             }
         }
-        if (deletesRecords) {
+        if (deletesRecords && deletesOnlyHistory(batch)) {
+            stored.write(batch);
+        } else if (deletesRecords) {
             exclusively(() -> translate(batch, replaced));
         } else if (hasRecords) {
             shared(() -> translate(batch, replaced));
         } else {
             stored.write(batch);
         }
+    }
+
+    /// Whether a batch only deletes versions that newer ones have replaced, as most sweeps do. Those never return to the newest
+    /// section, so their deletion need not stop the appliers.
+    private boolean deletesOnlyHistory(EngineBatch batch) {
+        if (frontier.key() != null) {
+            return false;
+        }
+        ByteSlice lastKey = null;
+        ByteSlice entry = null;
+        for (EngineBatch.Write write : batch.writes()) {
+            if (write.value() != null) {
+                return false;
+            }
+            if (write.family() == Family.WRITE) {
+                ByteSlice key = VersionKey.userKey(write.key());
+                entry =
+                        key.equals(lastKey)
+                                ? entry
+                                : stored.get(Family.WRITE, NewestSection.key(key));
+                lastKey = key;
+                if (entry == null
+                        || !NewestSection.commit(entry)
+                                .isAfter(VersionKey.timestamp(write.key()))) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private void translate(EngineBatch batch, Map<ByteSlice, ByteSlice> replaced) {

@@ -27,6 +27,7 @@ import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.HeadUpdates;
 import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.mvcc.Retention;
+import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
@@ -42,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ final class RegionMachine implements StateMachine {
     private final VersionEngine engine;
     private final StoreRanges ranges;
     private final MergedReplicas merged;
-    private final Lock installing;
+    private final InstallBarrier installs;
     private final ReplicaCache cache;
     private final RecordTimes recordTimes;
     private final LockRemovals lockRemovals;
@@ -137,7 +137,7 @@ final class RegionMachine implements StateMachine {
             VersionEngine engine,
             StoreRanges ranges,
             MergedReplicas merged,
-            ReadWriteLock installs,
+            InstallBarrier installs,
             ColumnCache columnCache,
             RowCache rowCache,
             DeferredProposals deferred,
@@ -159,7 +159,7 @@ final class RegionMachine implements StateMachine {
         this.engine = context.engine();
         this.ranges = context.ranges();
         this.merged = context.merged();
-        this.installing = context.installs().readLock();
+        this.installs = context.installs();
         this.cache = new ReplicaCache(context.columnCache(), context.rowCache());
         this.lockRemovals = new LockRemovals(engine, context.deferred());
         this.size = new RegionSize(engine);
@@ -400,7 +400,7 @@ final class RegionMachine implements StateMachine {
     public void install(SnapshotSource snapshot) {
         RegionSnapshot.Label label = RegionSnapshot.Label.decode(snapshot.label());
         recordTimes.addAll(label.newest());
-        installing.lock();
+        installs.beginInstall();
         try {
             if (beginInstall(snapshot, label)) {
                 RegionSnapshot.clear(engine, descriptor.range());
@@ -409,7 +409,7 @@ final class RegionMachine implements StateMachine {
                 endInstall(snapshot, label);
             }
         } finally {
-            installing.unlock();
+            installs.endInstall();
         }
     }
 

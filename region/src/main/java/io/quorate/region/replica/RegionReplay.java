@@ -18,6 +18,7 @@ import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.mvcc.Retention;
+import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.replica.state.StoreRanges;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the log of a node that is not running to a copy of its engine, without Raft.
@@ -66,7 +66,7 @@ public final class RegionReplay {
                         engine,
                         ranges,
                         new MergedReplicas(engine, ranges, stopped::add),
-                        new ReentrantReadWriteLock(),
+                        new InstallBarrier(),
                         new ColumnCache(env.clock(), 0, 1),
                         new RowCache(0),
                         new DeferredProposals(env),

@@ -11,13 +11,13 @@ import io.quorate.region.cache.ColumnCache;
 import io.quorate.region.cache.RowCache;
 import io.quorate.region.layout.VersionEngine;
 import io.quorate.region.mvcc.RecordTimes;
+import io.quorate.region.replica.concurrency.InstallBarrier;
 import io.quorate.region.replica.state.MergedReplicas;
 import io.quorate.region.replica.state.StoreRanges;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /// What a replica needs of its store.
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param written told how many bytes went into the engine
 /// @param ranges which replica owns which keys
 /// @param merged removes the replicas of regions that were merged away
-/// @param installs shared while a snapshot is installed, exclusive while a page is swept
+/// @param installs keeps sweeps away from snapshots that are being installed
 /// @param sweeps told which regions have something to delete
 /// @param garbageMin how many records are worth that at least
 /// @param changes marked when a replica's state changes, and before a commit chooses its timestamp
@@ -49,7 +49,7 @@ public record ReplicaContext(
         Written written,
         StoreRanges ranges,
         MergedReplicas merged,
-        ReadWriteLock installs,
+        InstallBarrier installs,
         Sweeps sweeps,
         long garbageMin,
         GroupFeed changes,

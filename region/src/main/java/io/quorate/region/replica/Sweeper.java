@@ -12,7 +12,6 @@ import io.quorate.region.replica.state.ChangeIndex;
 import io.quorate.region.replica.state.RegionRecords;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
-import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -77,14 +76,13 @@ final class Sweeper {
         SweptKeys swept = new SweptKeys();
         ByteSlice from = machine.descriptor().range().start();
         ByteSlice unjudged = null;
-        // Half of a snapshot may show a deletion without the versions that it hides.
-        Lock noInstalls = context.installs().writeLock();
+
         while (from != null) {
             // An installed snapshot is swept anew.
             if (stopped.getAsBoolean() || machine.replacements() % 2 != 0) {
                 return;
             }
-            if (!noInstalls.tryLock()) {
+            if (!context.installs().tryBeginPage()) {
                 env.tasks().sleepNanos(INSTALL_WAIT_NANOS);
                 continue;
             }
@@ -102,7 +100,7 @@ final class Sweeper {
                 from = page.resumeAt();
                 unjudged = page.unjudged();
             } finally {
-                noInstalls.unlock();
+                context.installs().endPage();
             }
             env.tasks()
                     .sleepNanos(
