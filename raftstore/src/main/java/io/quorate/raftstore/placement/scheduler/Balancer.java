@@ -1,5 +1,7 @@
 package io.quorate.raftstore.placement.scheduler;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Evens out the nodes' [weights][PlannedGroup#weightOn], apart from the extra replicas of the [Home]. Each move leaves
 /// both nodes lighter than the heavier one was, so moves come to an end.
 final class Balancer {
-    /// Weights may differ by one, or by this share of the mean.
+    /// Weights may differ by a typical replica, or by this share of the mean.
     private static final double TOLERANCE = 0.05;
 
     /// A replica that was moved for capacity widens a gap by so many times its weight, and must stay until its node leads.
@@ -22,16 +24,31 @@ final class Balancer {
     Balancer(Plan plan) {
         this.plan = plan;
         double mean = plan.usable.stream().mapToLong(node -> node.weight).average().orElse(0);
-        gapMax = Math.max(1, TOLERANCE * mean);
+        gapMax = Math.max(HYSTERESIS * typicalWeight(plan.groups), TOLERANCE * mean);
     }
 
-    /// Groups without load move first.
+    /// The mean weight of a replica, with each counted by its weight. Small replicas would otherwise chase the gaps that
+    /// every move of a large one leaves.
+    private static double typicalWeight(List<PlannedGroup> groups) {
+        double sum = 0;
+        double squares = 0;
+        for (PlannedGroup group : groups) {
+            double weight = 1.0 + group.sizeUnits;
+            sum += weight;
+            squares += weight * weight;
+        }
+        return sum == 0 ? 1 : squares / sum;
+    }
+
+    /// Groups without load move first, and large ones before small ones.
     ///
     /// @param hasSpread whether leaders could be spread in this round
     void balance(boolean hasSpread) {
         long weightMin = plan.targets.weightMin();
+        List<PlannedGroup> groups = new ArrayList<>(plan.groups);
+        groups.sort(Comparator.comparingLong(group -> -group.sizeUnits));
         for (boolean isLoaded : new boolean[] {false, true}) {
-            for (PlannedGroup group : plan.groups) {
+            for (PlannedGroup group : groups) {
                 boolean awaitsSpread = isLoaded && !hasSpread && group.leader.isShort();
                 if ((group.report.load() > 0) == isLoaded
                         && group.mayBeBalanced()

@@ -22,7 +22,7 @@ final class PlannedGroup {
     final List<StoreTally> voters;
     final @Nullable StoreTally learner;
     final int wantedVoters;
-    private final long sizeUnits;
+    final long sizeUnits;
 
     /// The node that was asked to lead the group.
     @Nullable StoreTally pinned;

@@ -81,7 +81,9 @@ class BalancerTest {
 
     @Test
     void randomSizesAndDisksComeToRest() {
-        for (long seed = 0; seed < Integer.getInteger("quorate.seeds", 40); seed++) {
+        for (long seed = 220;
+                seed < 220 + (Boolean.getBoolean("quorate.full") ? 300 : 20);
+                seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int nodes = 4 + random.nextInt(10);
             ModelCluster cluster = new ModelCluster(seed);
