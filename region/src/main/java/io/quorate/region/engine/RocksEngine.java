@@ -10,6 +10,7 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.region.layout.TieredLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,8 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -95,7 +94,7 @@ public final class RocksEngine implements StorageEngine {
     private final Gate gate = new Gate();
 
     /// Shared while keys are added, exclusive while the files of an empty range are deleted.
-    private final ReadWriteLock deletingFiles = new ReentrantReadWriteLock();
+    private final TieredLock deletingFiles = new TieredLock();
 
     private volatile @Nullable QuorateException corruption;
     private volatile boolean isStopping;
@@ -263,7 +262,7 @@ public final class RocksEngine implements StorageEngine {
     /// older than the deletion.
     void deleteFilesIfEmpty(Family family, ByteSlice lower, ByteSlice upper)
             throws RocksDBException {
-        deletingFiles.writeLock().lock();
+        deletingFiles.exclusive().lock();
         try (EngineSnapshot now = snapshot()) {
             if (now.countBytes(family, lower, upper, 1) == 0) {
                 byte[] from = lower.asReadOnlyArray();
@@ -273,7 +272,7 @@ public final class RocksEngine implements StorageEngine {
                 db.deleteFilesInRanges(handle(family), List.of(from, to), false);
             }
         } finally {
-            deletingFiles.writeLock().unlock();
+            deletingFiles.exclusive().unlock();
         }
         freeIdle();
     }
@@ -298,11 +297,11 @@ public final class RocksEngine implements StorageEngine {
     /// Runs a write that may add keys.
     private void add(DiskFullWait.Write write) throws RocksDBException {
         diskFull.retry(() -> {
-            deletingFiles.readLock().lock();
+            deletingFiles.shared().lock();
             try {
                 write.run();
             } finally {
-                deletingFiles.readLock().unlock();
+                deletingFiles.shared().unlock();
             }
         });
     }
