@@ -1,0 +1,57 @@
+package io.quorate.raftstore.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.placement.report.GroupReport;
+import io.quorate.raftstore.placement.report.StoreReport;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class StoreReportWireTest {
+    /// As written by release 0.3.0.
+    private static final String WITHOUT_SIZES = "030201070501010200000000000901000108000102";
+
+    @Test
+    void aReportWithoutSizesHasTheReleasedBytes() {
+        assertThat(HexFormat.of().formatHex(roundTrip(null))).isEqualTo(WITHOUT_SIZES);
+    }
+
+    @Test
+    void aReportWithSizesHasANewVersion() {
+        assertThat(roundTrip(new StoreReport.Sizes(2L << 40, List.of(500L << 20)))).startsWith(4);
+    }
+
+    private static byte[] roundTrip(StoreReport.@Nullable Sizes sizes) {
+        NodeId node = new NodeId(2);
+        GroupReport led =
+                new GroupReport(
+                        new GroupId(7),
+                        node,
+                        5,
+                        Membership.ofVoters(List.of(node)),
+                        null,
+                        9,
+                        true,
+                        null);
+        StoreReport report =
+                new StoreReport(
+                        node,
+                        List.of(led),
+                        List.of(new GroupId(8)),
+                        List.of(),
+                        List.of(node),
+                        sizes);
+        ByteWriter out = new ByteWriter();
+        PlacementWire.REPORT.replies().write(report, out);
+        assertThat(PlacementWire.REPORT.replies().read(new ByteReader(out.toSlice())))
+                .isEqualTo(report);
+        return out.toSlice().toByteArray();
+    }
+}
