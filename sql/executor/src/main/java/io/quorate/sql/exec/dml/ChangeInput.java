@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.dml;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.spill.HeldRows;
@@ -12,7 +13,39 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the input of a change so that its scans, subqueries and stable functions do not see what the change writes.
 final class ChangeInput {
+    static final int BATCH_ROWS = 256;
+
     private ChangeInput() {}
+
+    /// Alternates between reading a batch and acting on it, so that a large change keeps no copy of its input.
+    static void inBatches(Operator input, Frame frame, Consumer<HeldRows> action) {
+        input.open();
+        try {
+            boolean hasMore = true;
+            while (hasMore) {
+                try (HeldRows batch = frame.run().workspace().holdRows()) {
+                    hasMore =
+                            frame.context().transaction().beforeStatement(() -> fill(batch, input));
+                    action.accept(batch);
+                }
+            }
+        } finally {
+            input.close();
+        }
+    }
+
+    /// False at the end of the input.
+    private static boolean fill(HeldRows batch, Operator input) {
+        while (batch.size() < BATCH_ROWS) {
+            Cancellation.step();
+            @Nullable Object[] row = input.next();
+            if (row == null) {
+                return false;
+            }
+            batch.add(row);
+        }
+        return true;
+    }
 
     /// Reads all rows before the first action, unless the plan [goes row by row][io.quorate.sql.exec.runtime.Run#goesRowByRow].
     static void forEach(

@@ -8,6 +8,7 @@ import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes the rows of its input, which are as in [UpdateOperator].
@@ -29,13 +30,7 @@ public final class DeleteOperator extends ChangeOperator {
             triggers.begin(Event.DELETE);
         }
         TableWriter writer = TableWriter.of(node.table(), frame());
-        TargetRows.forEach(
-                node.input(),
-                input,
-                width,
-                RowLock.UPDATE,
-                frame(),
-                null,
+        Consumer<@Nullable Object[]> delete =
                 source -> {
                     Cancellation.step();
                     ByteSlice key = TargetRows.keyAt(source, width);
@@ -50,6 +45,11 @@ public final class DeleteOperator extends ChangeOperator {
                         return;
                     }
                     changed(source);
-                });
+                };
+        if (triggers == null && TargetRows.canStream(node.input(), frame())) {
+            ChangeInput.inBatches(input, frame(), batch -> batch.forEach(delete));
+        } else {
+            TargetRows.forEach(node.input(), input, width, RowLock.UPDATE, frame(), null, delete);
+        }
     }
 }

@@ -61,6 +61,18 @@ final class TargetRows implements AutoCloseable {
                 : read(input, keySlot, mode, PlainScans.isPlain(plan), frame);
     }
 
+    /// Whether rows may be written while the plan is still read: it meets each once, in its table, and none has to be locked.
+    static boolean canStream(PlanNode plan, Frame frame) {
+        return (plan instanceof PlanNode.TableScan
+                        || (plan instanceof PlanNode.IndexScan scan
+                                && scan.access().index().primary()
+                                && !scan.access().isPoint()))
+                && frame.context().transaction().isOptimistic()
+                && !frame.run().hasSeveralChanges()
+                && !frame.run().callsVolatileRoutine()
+                && PlainScans.isPlain(plan);
+    }
+
     /// Hands over each row once, locked. Where a volatile function chooses the rows, each is read after the action on the
     /// one before.
     ///
@@ -240,8 +252,8 @@ final class TargetRows implements AutoCloseable {
         return rows;
     }
 
-    /// Reads [#rows] from the first.
-    Operator operator() {
+    /// Reads rows from the first.
+    static Operator operator(HeldRows rows) {
         Iterator<@Nullable Object[]> rest = rows.iterator();
         return new Operator() {
             @Override

@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RowLock;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -14,6 +16,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Updates the rows of its input: the table's columns, the key, then what FROM adds.
@@ -48,21 +51,23 @@ public final class UpdateOperator extends ChangeOperator {
             changeRowByRow(width, writer, triggers);
             return;
         }
+        if (triggers == null
+                && TargetRows.canStream(node.input(), frame())
+                && areRowsIndependent()) {
+            changeInBatches(input, writer, width);
+            return;
+        }
         TargetRows targets =
                 TargetRows.of(node.input(), input, width, RowLock.NO_KEY_UPDATE, frame());
-        // Each the source row, the new row and the new key.
-        HeldRows changes = frame().run().workspace().holdRows();
-        Operator sources = frame().lookingAhead(node, targets.operator());
-        sources.open();
-        for (@Nullable Object[] source = sources.next(); source != null; source = sources.next()) {
-            Cancellation.step();
-            ByteSlice key = targets.keyOf(source);
-            @Nullable Object[] newRow = assigned(node, source, width, frame());
-            // With triggers a row is checked when they are done with it.
-            ByteSlice newKey = triggers == null ? check(writer, key, newRow) : key;
-            changes.add(RowArrays.joined(source, RowArrays.joined(newRow, new Object[] {newKey})));
+        if (triggers == null
+                && targets.rows().size() > ChangeInput.BATCH_ROWS
+                && areRowsIndependent()) {
+            changeInBatches(TargetRows.operator(targets.rows()), writer, width);
+            targets.close();
+            return;
         }
-        sources.close();
+        // With triggers a row is checked when they are done with it.
+        HeldRows changes = changesOf(targets.rows(), triggers == null ? writer : null, width);
         targets.close();
         if (triggers == null) {
             write(changes, writer, width);
@@ -73,6 +78,65 @@ public final class UpdateOperator extends ChangeOperator {
             }
         }
         changes.close();
+    }
+
+    /// Whether some rows may be written before the others are computed: none can take another's key. Subqueries would lose their
+    /// batched reads of a table with own writes.
+    private boolean areRowsIndependent() {
+        TableDescriptor table = node.table().rows().table();
+        BitSet changing = new BitSet();
+        Arrays.stream(node.positions()).forEach(changing::set);
+        node.table().generated().forEach(column -> changing.set(column.position()));
+        return node.table().members() == null
+                && !frame().run().hasSeveralChanges()
+                && !frame().run().callsVolatileRoutine()
+                && !frame().run().batching().looksAhead(node)
+                && node.values().stream().noneMatch(value -> Exprs.containsSubquery(value.expr()))
+                && Stream.concat(
+                                table.hasHiddenRowId()
+                                        ? Stream.empty()
+                                        : Stream.of(table.primary()),
+                                table.secondary().stream()
+                                        .filter(index ->
+                                                index.unique()
+                                                        || index.isDistinct()
+                                                        || index.isExclusion()))
+                        .noneMatch(index ->
+                                index.isPartial()
+                                        || Arrays.stream(table.positionsOf(index))
+                                                .anyMatch(changing::get));
+    }
+
+    private void changeInBatches(Operator sources, TableWriter writer, int width) {
+        ChangeInput.inBatches(
+                sources,
+                frame(),
+                batch -> {
+                    try (HeldRows changes =
+                            frame().context()
+                                    .transaction()
+                                    .beforeStatement(() -> changesOf(batch, writer, width))) {
+                        write(changes, writer, width);
+                    }
+                });
+    }
+
+    /// For each target its source row, its new row and its new key.
+    ///
+    /// @param checker null to leave the rows unchecked, under their old keys
+    private HeldRows changesOf(HeldRows targets, @Nullable TableWriter checker, int width) {
+        HeldRows changes = frame().run().workspace().holdRows();
+        Operator sources = frame().lookingAhead(node, TargetRows.operator(targets));
+        sources.open();
+        for (@Nullable Object[] source = sources.next(); source != null; source = sources.next()) {
+            Cancellation.step();
+            ByteSlice key = key(source[width]);
+            @Nullable Object[] newRow = assigned(node, source, width, frame());
+            ByteSlice newKey = checker == null ? key : check(checker, key, newRow);
+            changes.add(RowArrays.joined(source, RowArrays.joined(newRow, new Object[] {newKey})));
+        }
+        sources.close();
+        return changes;
     }
 
     /// As in PostgreSQL, a volatile routine in SET takes its locks before the first row is locked. The other order could deadlock.
