@@ -160,6 +160,7 @@ final class TransactionEnd {
                 primary,
                 written.mutations(),
                 written.keys(),
+                buffer.requestBytes(),
                 unprotected,
                 lifetime.transactionSnapshot(),
                 needsFresh && !regionDraws ? services.oracle().next() : latestForUpdate(),
@@ -172,7 +173,7 @@ final class TransactionEnd {
                 running);
     }
 
-    /// A transaction that changes existing rows holds or notes locks on them. Long rows would not fill a batch's keys.
+    /// Locks that are already stored keep regions from using files. Long rows would not fill a batch's keys.
     private BatchLimit batchLimit(WriteSet written) {
         BatchLimit bulk = BatchLimit.BULK;
         int keys = written.keys().size();

@@ -19,7 +19,8 @@ public interface SstFormat {
     Writer newWriter(Family family);
 
     /// Makes the file's keys visible to later snapshots. Unlike a batch they are durable at once, so a crash may keep them
-    /// and lose earlier writes.
+    /// and lose earlier writes. But if the file sets a lock on a key whose last change in LOCK is not durable, the engine
+    /// flushes all families first.
     void ingest(Family family, ByteSlice file);
 
     /// Builds one file. For one thread.

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// commit timestamp: the commit then takes its second phase. An async commit computes the minimum commit timestamp
 /// of its locks in the same way.
 public final class PrewriteCommand implements WriteCommand {
+    private static final int BULK_KEYS_MIN = 128;
+
     private final Prewrite request;
     private final Timestamp maxRead;
     private final boolean ignoreLocks;
@@ -206,7 +208,8 @@ public final class PrewriteCommand implements WriteCommand {
                 ttlMillis,
                 forUpdate,
                 minCommit,
-                writes.placeValue(mutation, request.start()),
+                writes.placeValue(
+                        mutation, request.start(), request.mutations().size() >= BULK_KEYS_MIN),
                 mutation.mode(),
                 request.protocol(),
                 mutation.key().equals(request.primary()) ? request.secondaries() : List.of());
@@ -222,7 +225,7 @@ public final class PrewriteCommand implements WriteCommand {
             if (target.own() != null) {
                 writes.dropPessimisticLock(target.locks(), target.own());
             }
-            ByteSlice inside = writes.placeValue(mutation, request.start());
+            ByteSlice inside = writes.placeValue(mutation, request.start(), false);
             writes.putVersion(
                     target.locks(),
                     commit,

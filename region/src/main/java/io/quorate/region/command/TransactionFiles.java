@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.VersionKey;
@@ -12,6 +13,7 @@ import io.quorate.region.layout.NewestSection;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +21,12 @@ import java.util.Map;
 /// Turns the writes of a long prewrite or commit into files. The leader builds them once; as a batch, each replica would
 /// insert every key into a memtable, flush it and compact it.
 ///
-/// That is done only where the range of the keys has no record. Files are durable at once, so a crash can leave them ahead of
+/// Versions travel so only where the range of the keys has no record. Files are durable at once, so a crash can leave them ahead of
 /// earlier entries; there, none of those entries is a commit whose lock the files could hide. And the versions are the first
 /// of their keys, which leaves nothing to sweep.
+///
+/// A prewrite may also cover existing rows, because an engine [flushes][SstFormat#ingest] the removal of a lock before a file
+/// replaces it. That flush is slow, so ranges with recent locks take a batch.
 public final class TransactionFiles {
     private final Map<Family, List<EngineBatch.Write>> byFamily = new EnumMap<>(Family.class);
     private final boolean usesSections;
@@ -44,14 +49,13 @@ public final class TransactionFiles {
             return outcome;
         }
         TransactionFiles files = new TransactionFiles(reader.usesSections());
-        if (!outcome.writes().writes().stream().allMatch(files::add)) {
+        if (!isFree(outcome, keys, reader)
+                || !outcome.writes().writes().stream().allMatch(files::add)) {
             return outcome;
         }
         // Each key that changes has a lock that does.
         List<EngineBatch.Write> locks = files.byFamily.getOrDefault(Family.LOCK, List.of());
-        if (locks.size() < format.transactionKeysMin()
-                || reader.hasRecordsIn(
-                        new KeyRange(locks.getFirst().key(), locks.getLast().key().successor()))) {
+        if (locks.size() < format.transactionKeysMin()) {
             return outcome;
         }
         // Replicas do not look into files, so it is the leader that wakes who waits for a lock.
@@ -64,6 +68,15 @@ public final class TransactionFiles {
                 freed,
                 outcome.read(),
                 outcome.reply());
+    }
+
+    private static boolean isFree(
+            WriteCommand.Outcome outcome, List<ByteSlice> keys, MvccReader reader) {
+        KeyRange range = new KeyRange(Collections.min(keys), Collections.max(keys).successor());
+        return !reader.hasRecordsIn(range)
+                || (outcome.reply() instanceof RegionReply.Prewritten
+                        && reader.usesSections()
+                        && !reader.hasRecentLocksIn(range));
     }
 
     /// False for a write that is out of order, or neither a lock nor part of a new row.

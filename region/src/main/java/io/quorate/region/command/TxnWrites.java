@@ -94,11 +94,14 @@ final class TxnWrites {
 
     /// Keeps a value beside the lock or the version that names it, if it is too long to stand inside;
     /// returns what stands inside.
-    @Nullable ByteSlice placeValue(Mutation mutation, Timestamp start) {
+    @Nullable ByteSlice placeValue(Mutation mutation, Timestamp start, boolean isBulk) {
         if (mutation.kind() != LockKind.PUT) {
             return null;
         }
-        if (ShortValue.fits(mutation.value())) {
+        if (mutation.value().length()
+                <= (isBulk && reader.usesSections()
+                        ? ShortValue.BULK_BYTES_MAX
+                        : ShortValue.BYTES_MAX)) {
             return mutation.value();
         }
         batch.put(Family.DEFAULT, VersionKey.encode(mutation.key(), start), mutation.value());

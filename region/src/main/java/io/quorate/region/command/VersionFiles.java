@@ -8,7 +8,7 @@ import io.quorate.region.layout.VersionEngine;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/// The first versions of new keys, or their locks, as files of the engine's [SstFormat]. A family without keys has an empty
+/// The first versions of new keys, or the locks of any keys, as files of the engine's [SstFormat]. A family without keys has an empty
 /// one.
 ///
 /// @param commit of the versions; zero if there are none

@@ -10,6 +10,10 @@ public final class ShortValue {
     /// The limit in locks and in the writes of a log entry. A commit repeats such a value.
     public static final int BYTES_MAX = 255;
 
+    /// The same for a prewrite of many keys, from cluster version 4. Repeating such values costs less than having each replica
+    /// write them to DEFAULT, read them back and delete them.
+    public static final int BULK_BYTES_MAX = 1 << 10;
+
     /// The limit in stored write records: 8 KiB of columns, and room for the row's header.
     public static final int STORED_BYTES_MAX = 9 << 10;
 

@@ -20,6 +20,7 @@ public final class KeyRecords implements AutoCloseable {
     private final VersionSnapshot snapshot;
     private final KeyRange range;
     private @Nullable KeyCursor history;
+    private @Nullable SectionLookup lookup;
 
     /// The last key that was looked up in the newest section, and its entry.
     private @Nullable ByteSlice lastKey;
@@ -30,6 +31,13 @@ public final class KeyRecords implements AutoCloseable {
     public KeyRecords(VersionSnapshot snapshot, KeyRange range) {
         this.snapshot = snapshot;
         this.range = range;
+    }
+
+    /// Announces how many keys will be looked up, mostly in ascending order.
+    public void expect(int keys) {
+        if (keys >= SectionLookup.KEYS_MIN && lookup == null) {
+            lookup = new SectionLookup(snapshot.stored());
+        }
     }
 
     /// The newest PUT or DELETE of each key; null where there is none.
@@ -98,6 +106,9 @@ public final class KeyRecords implements AutoCloseable {
 
     @Override
     public void close() {
+        if (lookup != null) {
+            lookup.close();
+        }
         if (history != null) {
             history.close();
         }
@@ -134,7 +145,10 @@ public final class KeyRecords implements AutoCloseable {
 
     private @Nullable ByteSlice inSection(ByteSlice key, Timestamp atMost) {
         if (!key.equals(lastKey)) {
-            lastEntry = snapshot.sectionEntry(key);
+            lastEntry =
+                    lookup == null
+                            ? snapshot.sectionEntry(key)
+                            : lookup.entry(NewestSection.key(key));
             lastKey = key;
         }
         return lastEntry == null || NewestSection.commit(lastEntry).isAfter(atMost)

@@ -2,6 +2,7 @@ package io.quorate.region.layout;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.format.LockRecord;
@@ -9,6 +10,7 @@ import io.quorate.region.format.ShortValue;
 import io.quorate.region.format.VersionKey;
 import io.quorate.region.format.WriteRecord;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ final class SectionWriter {
     private final StorageEngine stored;
     private final Frontier frontier;
     private final Map<ByteSlice, ByteSlice> replaced;
+    private final List<EngineBatch.Write> writes = new ArrayList<>();
     private final EngineBatch batch = new EngineBatch();
 
     /// The writes to the newest section so far, by its keys; null for a deletion.
@@ -33,6 +36,9 @@ final class SectionWriter {
 
     /// The same for DEFAULT.
     private final Map<ByteSlice, @Nullable ByteSlice> values = new LinkedHashMap<>();
+
+    /// Set while a large batch is translated.
+    private @Nullable SectionLookup lookup;
 
     private EngineBatch copies = new EngineBatch();
     private long movedBytes;
@@ -46,7 +52,28 @@ final class SectionWriter {
         this.frontier = frontier;
     }
 
+    /// Takes effect in [#finish], after all promotions.
     void add(EngineBatch.Write write) {
+        writes.add(write);
+    }
+
+    private void translateAll() {
+        if (writes.size() < SectionLookup.KEYS_MIN
+                || writes.stream().filter(write -> write.family() == Family.WRITE).count()
+                        < replaced.size() + SectionLookup.KEYS_MIN) {
+            writes.forEach(this::translate);
+            return;
+        }
+        try (EngineSnapshot before = stored.snapshot();
+                SectionLookup sorted = new SectionLookup(before)) {
+            lookup = sorted;
+            writes.forEach(this::translate);
+        } finally {
+            lookup = null;
+        }
+    }
+
+    private void translate(EngineBatch.Write write) {
         ByteSlice value = write.value();
         if (write.family() == Family.DEFAULT) {
             values.put(write.key(), value);
@@ -87,6 +114,7 @@ final class SectionWriter {
     }
 
     void finish() {
+        translateAll();
         copies.writes().addAll(batch.writes());
         entries.forEach(
                 (key, entry) -> copies.add(new EngineBatch.Write(Family.WRITE, key, entry)));
@@ -217,9 +245,10 @@ final class SectionWriter {
     }
 
     private @Nullable ByteSlice entry(ByteSlice sectionKey) {
-        return entries.containsKey(sectionKey)
-                ? entries.get(sectionKey)
-                : stored.get(Family.WRITE, sectionKey);
+        if (entries.containsKey(sectionKey)) {
+            return entries.get(sectionKey);
+        }
+        return lookup == null ? stored.get(Family.WRITE, sectionKey) : lookup.entry(sectionKey);
     }
 
     private static @Nullable ByteSlice recordIn(@Nullable ByteSlice entry, ByteSlice versionKey) {

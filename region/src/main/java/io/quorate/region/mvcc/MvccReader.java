@@ -36,6 +36,8 @@ public final class MvccReader implements AutoCloseable {
     /// Up to so many keys it still uses the heads that are cached.
     private static final int PROBED_KEYS_MAX = 1_024;
 
+    private static final int QUIET_TOMBSTONES_MAX = 4;
+
     private final VersionSnapshot snapshot;
     private final KeyRecords records;
     private final Retention retention;
@@ -89,6 +91,7 @@ public final class MvccReader implements AutoCloseable {
     /// @param cache taken before the snapshot
     public void expect(List<ByteSlice> keys, CachedRows.Reader cache, RecordTimes recordTimes) {
         times = recordTimes;
+        records.expect(keys.size());
         if (keys.size() > PROBED_KEYS_MAX) {
             expectLocksOf(keys);
             return;
@@ -272,6 +275,16 @@ public final class MvccReader implements AutoCloseable {
     public boolean hasRecordsIn(KeyRange keys) {
         KeyRange bounds = FamilyRanges.of(Family.WRITE, keys);
         return snapshot.countBytes(Family.WRITE, bounds.start(), bounds.end(), 1) > 0;
+    }
+
+    /// Whether a range has stored locks, or the tombstones of more than a few.
+    public boolean hasRecentLocksIn(KeyRange keys) {
+        try (EngineSnapshot.Cursor locks =
+                snapshot.impatientCursor(
+                        Family.LOCK, keys.start(), keys.end(), QUIET_TOMBSTONES_MAX)) {
+            locks.seekToFirst();
+            return locks.valid() || locks.gaveUp();
+        }
     }
 
     /// The newest value, locks aside.

@@ -68,6 +68,9 @@ public final class MemoryEngine implements StorageEngine {
         return new MemorySsts(batch -> {
             lock.lock();
             try {
+                if (batch.writes().stream().anyMatch(this::replacesUnflushedLock)) {
+                    flush();
+                }
                 write(batch);
                 storage.ingest(incarnation, batch);
             } finally {
@@ -122,6 +125,13 @@ public final class MemoryEngine implements StorageEngine {
         } finally {
             lock.unlock();
         }
+    }
+
+    private boolean replacesUnflushedLock(EngineBatch.Write write) {
+        return write.family() == Family.LOCK
+                && write.value() != null
+                && !Objects.equals(
+                        get(Family.LOCK, write.key()), persisted(Family.LOCK, write.key()));
     }
 
     private Map<Family, PersistentMap> current() {

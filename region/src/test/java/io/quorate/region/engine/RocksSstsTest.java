@@ -3,6 +3,7 @@ package io.quorate.region.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
@@ -54,6 +55,23 @@ class RocksSstsTest {
                 assertThat(after.countBytes(Family.LOCK, key(1), null, 1)).isZero();
             }
             assertThat(engine.unflushedBytes()).isEqualTo(emptyBytes);
+        }
+    }
+
+    /// Otherwise a crash could leave neither the earlier lock nor its commit.
+    @Test
+    void aCommitIsFlushedBeforeAFileLocksItsKeyAgain() {
+        try (RocksEngine engine = open("store")) {
+            engine.sstFormat().ingest(Family.LOCK, file(engine, 0, KEYS));
+            EngineBatch commit = new EngineBatch();
+            commit.delete(Family.LOCK, key(7));
+            commit.put(Family.WRITE, key(7), value(7));
+            engine.write(commit);
+            assertThat(engine.persisted(Family.WRITE, key(7))).isNull();
+
+            engine.sstFormat().ingest(Family.LOCK, file(engine, 0, KEYS));
+
+            assertThat(engine.persisted(Family.WRITE, key(7))).isEqualTo(value(7));
         }
     }
 

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Parallel;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -77,6 +78,8 @@ final class CommitDriver {
     /// As they were first cut.
     private final List<List<Mutation>> firstBatches;
 
+    private final boolean isLarge;
+
     /// Mutations without a prewrite lock as yet, as they are sent.
     private List<List<Mutation>> open;
 
@@ -115,6 +118,9 @@ final class CommitDriver {
         this.plan = plan;
         this.firstBatches = batches(plan.mutations());
         this.open = firstBatches;
+        this.isLarge =
+                plan.keys().size() >= BatchLimit.LARGE_KEYS
+                        || plan.bytes() >= BatchLimit.LARGE_BYTES;
         this.machine =
                 new CommitMachine(
                         plan.start(),
@@ -139,6 +145,16 @@ final class CommitDriver {
 
     /// A cancel is one more reason why it cannot go on: where it may be committed, the primary is asked all the same.
     CommitOutcome run() {
+        return isLarge ? Priority.FOREGROUND.call(this::runSteps) : runSteps();
+    }
+
+    /// Runs requests for secondary keys, at bulk priority if the transaction is large. Those for the primary never are: others
+    /// take the transaction for dead while its lock is missing, and wait for its commit.
+    <T> T forSecondaries(Supplier<T> requests) {
+        return isLarge ? Priority.BULK.call(requests) : requests.get();
+    }
+
+    private CommitOutcome runSteps() {
         if (plan.age().isOverLimit()) {
             machine.refused(new AbortReason.RolledBack("it is older than " + AgeLimit.SETTING));
         }
@@ -243,7 +259,11 @@ final class CommitDriver {
         mayHavePrewritten = true;
         keepAlive.watch(plan.age(), plan.primary());
         List<Supplier<PrewriteResult>> work = new ArrayList<>();
-        open.forEach(batch -> work.add(() -> prewriteBatch(batch)));
+        open.forEach(batch ->
+                work.add(() ->
+                        hasPrimary(batch)
+                                ? prewriteBatch(batch)
+                                : forSecondaries(() -> prewriteBatch(batch))));
         rounds++;
         List<PrewriteResult> results;
         try {
@@ -283,6 +303,11 @@ final class CommitDriver {
             open = new ArrayList<>();
             again.forEach(batch -> open.addAll(batches(batch)));
         }
+    }
+
+    private boolean hasPrimary(List<Mutation> batch) {
+        return batch.getFirst().key().compareTo(plan.primary()) <= 0
+                && batch.getLast().key().compareTo(plan.primary()) >= 0;
     }
 
     private PrewriteResult prewriteBatch(List<Mutation> view) {

@@ -16,6 +16,7 @@ import java.util.List;
 /// @param primary the key that decides; one of the mutated ones
 /// @param mutations in ascending order of their keys
 /// @param keys those of the mutations; they outlast the transaction's buffer
+/// @param bytes about how much the prewrites carry
 /// @param reads the spans to validate, in order
 /// @param snapshot at which they were read
 /// @param forUpdate the commit lies after this; not before the for-update timestamp of any lock
@@ -30,6 +31,7 @@ public record CommitPlan(
         ByteSlice primary,
         List<Mutation> mutations,
         List<ByteSlice> keys,
+        long bytes,
         List<KeyRange> reads,
         Timestamp snapshot,
         Timestamp forUpdate,

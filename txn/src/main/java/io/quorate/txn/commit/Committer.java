@@ -210,7 +210,13 @@ public final class Committer {
             List<List<ByteSlice>> pages = driver.commitPages();
             inBackground(
                     "commit-rest",
-                    () -> deliver(pages, driver.committed(), plan.batchLimit(), request));
+                    () ->
+                            driver.forSecondaries(() ->
+                                    deliver(
+                                            pages,
+                                            driver.committed(),
+                                            plan.batchLimit(),
+                                            request)));
             return;
         }
         // No key is committed yet, and others may be waiting at each: all regions at once.

@@ -2,11 +2,13 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Priority;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.ValueBudget;
 import java.util.ArrayList;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// Takes pessimistic locks, and gives back those that a transaction does not need any more.
 public final class PessimisticLocker {
     private static final long GIVE_BACK_NANOS = 1_000_000_000;
+
+    /// A shorter request keeps its priority, even in a large transaction.
+    private static final int BULK_KEYS_MIN = 128;
 
     private final RegionCalls calls;
     private final LockResolver resolver;
@@ -57,8 +62,11 @@ public final class PessimisticLocker {
                         request.timeoutMillis(),
                         !table.isEmpty() || keys.size() > 1,
                         false)) {
-            return new LockAcquisition(calls, resolver, keepAlive, holders, table, request, wait)
-                    .run(keys);
+            LockAcquisition acquisition =
+                    new LockAcquisition(calls, resolver, keepAlive, holders, table, request, wait);
+            return keys.size() >= BULK_KEYS_MIN && table.mark() >= BatchLimit.LARGE_KEYS
+                    ? Priority.BULK.call(() -> acquisition.run(keys))
+                    : acquisition.run(keys);
         }
     }
 

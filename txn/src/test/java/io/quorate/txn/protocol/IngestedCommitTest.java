@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -40,7 +41,7 @@ class IngestedCommitTest {
             (_, _) -> new QuorateException(ErrorCode.UNIQUE_VIOLATION, "exists");
 
     @Test
-    void bothPhasesOfNewKeysTravelAsFilesAndThoseOfExistingKeysDoNot() {
+    void bothPhasesOfNewKeysTravelAsFilesAndThePrewritesOfExistingKeys() {
         try (ProtocolWorld world = new ProtocolWorld(1)) {
             world.run(() -> {
                 Gateway gateway = world.gateway();
@@ -55,13 +56,14 @@ class IngestedCommitTest {
                         gateway.begin(AUTOCOMMIT, t -> keys(0).forEach(key -> t.put(key, key)));
                 assertThat(update.commits()).isTrue();
                 world.sleep(200);
-                assertThat(world.stores.counted(FILES)).isEqualTo(3);
+                assertThat(world.stores.counted(FILES)).isEqualTo(5);
             });
         }
     }
 
     @Test
     void aTransactionThatOnlyInsertsSendsLongBatches() {
+        List<Integer> inForeground = new ArrayList<>();
         List<Integer> prewritten = new ArrayList<>();
         List<Integer> committed = new ArrayList<>();
         try (ProtocolWorld world = new ProtocolWorld(1)) {
@@ -71,8 +73,14 @@ class IngestedCommitTest {
                         (request, onward) -> {
                             if (request instanceof RegionRequest.Prewrite prewrite) {
                                 prewritten.add(prewrite.mutations().size());
+                                if (Priority.current() != Priority.BULK) {
+                                    inForeground.add(prewritten.getLast());
+                                }
                             } else if (request instanceof RegionRequest.Commit commit) {
                                 committed.add(commit.keys().size());
+                                if (Priority.current() != Priority.BULK) {
+                                    inForeground.add(committed.getLast());
+                                }
                             }
                             return onward.apply(request);
                         };
@@ -90,6 +98,9 @@ class IngestedCommitTest {
         }
         assertThat(prewritten).containsExactlyInAnyOrder(16_384, 16_384, 232);
         assertThat(committed).containsExactly(4_096, 12_288, 16_384, 232);
+        assertThat(inForeground)
+                .as("only the requests with the primary")
+                .containsExactly(16_384, 4_096);
     }
 
     /// Each replica moves the values of a commit into their records, and holds them in memory meanwhile.
@@ -220,6 +231,51 @@ class IngestedCommitTest {
         }
     }
 
+    /// The locks of an update are files, and its commit is a batch that a crash can lose.
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void repeatedUpdatesSurviveCrashes(long seed) {
+        Random random = new Random(seed);
+        try (ProtocolWorld world = new ProtocolWorld(seed)) {
+            world.run(() -> {
+                Gateway gateway = world.gateway();
+                assertThat(insert(gateway, AUTOCOMMIT, 0).commits()).isTrue();
+                int rows = 2 * ROWS;
+                for (int round = 0; round < 6; round++) {
+                    boolean deletes = random.nextBoolean();
+                    world.sleep(100);
+                    Promise<Object> commit =
+                            gateway.begin(
+                                            AUTOCOMMIT,
+                                            t ->
+                                                    keys(0).forEach(
+                                                                    deletes
+                                                                            ? t::delete
+                                                                            : key ->
+                                                                                    t.put(
+                                                                                            key,
+                                                                                            valueOf(
+                                                                                                    key))))
+                                    .startCommit();
+                    if (round % 2 == 1) {
+                        NodeId victim = RegionCluster.NODES.get(random.nextInt(3));
+                        world.world.env().tasks().sleepNanos(random.nextLong(15 * MILLI));
+                        world.stores.losePower(victim);
+                        world.stores.restart(victim);
+                    }
+                    String outcome = Session.text(commit.await());
+                    assertThat(outcome).isIn("ok", "40001");
+                    if (outcome.equals("ok")) {
+                        rows = deletes ? 0 : 2 * ROWS;
+                    }
+                    assertThat(count(gateway, 0)).isEqualTo(rows);
+                }
+                world.sleep(3_000);
+            });
+            world.stores.awaitSameEverywhere();
+        }
+    }
+
     private static List<ByteSlice> keys(int table) {
         List<ByteSlice> keys = new ArrayList<>();
         for (String region : List.of("b", "n")) {
@@ -230,10 +286,11 @@ class IngestedCommitTest {
         return keys;
     }
 
-    /// In the second region every tenth value is too long to stand in its lock. Those are committed by a batch, which moves them
+    /// Only a long prewrite keeps these values in its locks, and in the second region every tenth is too long even for that.
+    /// Those are committed by a batch, which moves them
     /// into their records.
     private static ByteSlice valueOf(ByteSlice key) {
-        return key(key.toUtf8().repeat(key.toUtf8().matches("n.*0") ? 50 : 1));
+        return key(key.toUtf8().repeat(key.toUtf8().matches("n.*0") ? 200 : 50));
     }
 
     private static Session insert(Gateway gateway, TransactionOptions options, int table) {

@@ -1,0 +1,73 @@
+package io.quorate.region.layout;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.EngineSnapshot.Cursor;
+import io.quorate.region.api.StorageEngine.Family;
+import org.jspecify.annotations.Nullable;
+
+/// Looks up the keys of a large command in the newest section. While they ascend and lie close together, it steps a cursor,
+/// which costs a fraction of a point lookup. For one thread; close it before the snapshot.
+final class SectionLookup implements AutoCloseable {
+    /// Fewer keys do not pay for a cursor.
+    static final int KEYS_MIN = 128;
+
+    private static final int STEPS_MAX = 4;
+    private static final int TOMBSTONES_MAX = 16;
+
+    /// The cursor is used as long as each seek but the first is followed by so many lookups, on average.
+    private static final int LOOKUPS_PER_SEEK = 32;
+
+    private final EngineSnapshot stored;
+    private @Nullable Cursor cursor;
+    private int credit = LOOKUPS_PER_SEEK;
+
+    /// No entry lies between this key and the cursor; null if the cursor has to seek.
+    private @Nullable ByteSlice emptyFrom;
+
+    SectionLookup(EngineSnapshot stored) {
+        this.stored = stored;
+    }
+
+    @Nullable ByteSlice entry(ByteSlice sectionKey) {
+        if (credit >= 0) {
+            if (cursor == null) {
+                cursor =
+                        stored.impatientCursor(
+                                Family.WRITE, ByteSlice.EMPTY, NewestSection.END, TOMBSTONES_MAX);
+            }
+            if (stepTo(cursor, sectionKey)) {
+                credit++;
+            } else {
+                credit -= LOOKUPS_PER_SEEK;
+                cursor.seek(sectionKey);
+            }
+            emptyFrom = cursor.gaveUp() ? null : sectionKey;
+            if (emptyFrom != null) {
+                return cursor.valid() && cursor.key().equals(sectionKey) ? cursor.value() : null;
+            }
+        }
+        return stored.get(Family.WRITE, sectionKey);
+    }
+
+    /// False if a few steps do not reach the key.
+    private boolean stepTo(Cursor open, ByteSlice key) {
+        if (emptyFrom == null || key.compareTo(emptyFrom) < 0) {
+            return false;
+        }
+        for (int steps = 0; open.valid() && open.key().compareTo(key) < 0; steps++) {
+            if (steps == STEPS_MAX) {
+                return false;
+            }
+            open.next();
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        if (cursor != null) {
+            cursor.close();
+        }
+    }
+}
