@@ -10,6 +10,7 @@ public final class HeapBudget {
     private final MemoryPool clients;
     private final MemoryPool sessions;
     private final MemoryPool preparedPlans;
+    private final MemoryPool backups;
 
     public HeapBudget(long heapBytes) {
         this.heapBytes = heapBytes;
@@ -17,6 +18,7 @@ public final class HeapBudget {
         clients = new MemoryPool("client memory", heapBytes / 2, total);
         sessions = new MemoryPool("total session state", heapBytes / 4, clients);
         preparedPlans = new MemoryPool("prepared plans", heapBytes / 16, total);
+        backups = new MemoryPool("backup memory", heapBytes / 4, total);
     }
 
     public static HeapBudget ofThisProcess() {
@@ -41,6 +43,11 @@ public final class HeapBudget {
     /// The plans of the plan cache, of prepared statements and of routines, which can be dropped and made again.
     public MemoryPool preparedPlans() {
         return preparedPlans;
+    }
+
+    /// The buffers of backups and restores.
+    public MemoryPool backups() {
+        return backups;
     }
 
     public long planCacheBytesMax() {

@@ -3,6 +3,10 @@ package io.quorate.server.backup;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.server.backup.format.BackupFiles;
+import io.quorate.server.backup.format.BackupFormat;
+import io.quorate.server.backup.format.Manifest;
+import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.BackupStorage;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.tso.api.Timestamp;
@@ -36,41 +40,12 @@ final class BackupDirectory {
         Manifest last() {
             return backups.getLast().manifest();
         }
-
-        /// Throws DATA_CORRUPTED unless all files are there and have their sizes.
-        void requireFiles() throws IOException {
-            for (StoredBackup backup : backups) {
-                backup.requireFiles();
-            }
-        }
-
-        /// Reads every byte, and throws DATA_CORRUPTED unless all are as they were written.
-        void verify(JobContext context, Workers workers) throws IOException {
-            requireFiles();
-            List<Map.Entry<DataFile, List<Manifest.Block>>> files = new ArrayList<>();
-            for (StoredBackup backup : backups) {
-                backup.manifest()
-                        .files()
-                        .forEach((number, blocks) ->
-                                files.add(Map.entry(backup.file(number), blocks)));
-            }
-            Progress progress = new Progress(context, "verified", files.size(), "files");
-            workers.run(
-                    files.size(),
-                    context.parallel(),
-                    (number, _) -> {
-                        List<Manifest.Block> blocks = files.get(number).getValue();
-                        files.get(number).getKey().verify(blocks);
-                        progress.add(blocks.stream().mapToLong(Manifest.Block::versions).sum());
-                        progress.endPart();
-                    },
-                    progress::show);
-        }
     }
 
     /// Begins the folder of a new backup.
-    BackupFiles create(boolean isFull, long id) throws IOException {
-        return new BackupFiles(storage, storage.create(isFull, id), location.keys().newCipher());
+    BackupFiles create(boolean isFull, long id, BackupFormat format) throws IOException {
+        return new BackupFiles(
+                storage, storage.create(isFull, id), format, location.keys().newCipher());
     }
 
     /// Throws if another backup may have deleted files of this one.
@@ -233,8 +208,7 @@ final class BackupDirectory {
 
     /// A backup's parent is the one before it, unless another ran at the same time.
     private List<StoredBackup> chain(List<Folder> finished, int last) throws IOException {
-        List<StoredBackup> chain =
-                new ArrayList<>(List.of(StoredBackup.open(location, finished.get(last))));
+        List<StoredBackup> chain = new ArrayList<>(List.of(location.open(finished.get(last))));
         List<QuorateException> unreadable = new ArrayList<>();
         for (int index = last - 1; index >= 0 && !chain.getLast().manifest().isFull(); index--) {
             StoredBackup earlier = openIfReadable(finished.get(index), unreadable::add);
@@ -261,7 +235,7 @@ final class BackupDirectory {
     @Nullable StoredBackup openIfReadable(Folder folder, Consumer<QuorateException> problem)
             throws IOException {
         try {
-            return StoredBackup.open(location, folder);
+            return location.open(folder);
         } catch (QuorateException unreadable) {
             problem.accept(unreadable);
             return null;

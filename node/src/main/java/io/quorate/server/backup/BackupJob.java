@@ -4,11 +4,15 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.VersionQuery;
+import io.quorate.server.backup.format.BackupFiles;
+import io.quorate.server.backup.format.BackupFormat;
+import io.quorate.server.backup.format.Block;
+import io.quorate.server.backup.format.Manifest;
+import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.BackupStorage;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.sql.api.BackupService;
+import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.ClockHistory;
 import java.io.Closeable;
@@ -17,16 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.NavigableSet;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,17 +37,31 @@ public final class BackupJob {
 
     private static final long RENEW_NANOS = 60_000_000_000L;
 
-    /// The size of a data file as a multiple of the page size, which makes it 4 MiB.
-    private static final long FILE_PAGES = 16;
+    private static final long CHECKPOINT_NANOS = 10_000_000_000L;
+
+    /// How much of its parents an incremental backup to a directory reads.
+    private static final long VERIFIED_BYTES = 256 << 20;
+
+    /// The errors after which a backup or its chain cannot be continued: the history is gone, or files are damaged or have
+    /// another key.
+    static final Set<ErrorCode> FINAL =
+            Set.of(
+                    ErrorCode.SNAPSHOT_TOO_OLD,
+                    ErrorCode.DATA_CORRUPTED,
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE);
 
     private final JobContext context;
     private final BackupStorage storage;
     private final BackupDirectory directory;
-    private final Workers workers;
-    private final long id;
-    private final AtomicInteger lastFile = new AtomicInteger();
+    private final TaskRunner runner;
+    private final long random;
     private long renewedNanos;
-    private boolean hasFailed;
+
+    /// Whether the backup stores checkpoints.
+    private boolean isResumable;
+
+    /// Whether it may have a checkpoint. Another node may then finish it at any time, so its files must stay.
+    private boolean isShared;
 
     public BackupJob(JobContext context, Path directory, long random) {
         this(context, BackupLocation.of(directory), random);
@@ -61,8 +72,8 @@ public final class BackupJob {
         this.context = context;
         storage = location.storage();
         directory = new BackupDirectory(location);
-        workers = new Workers(context);
-        id = random | 1;
+        this.random = random;
+        runner = new TaskRunner(context, location);
     }
 
     /// Returns the backup's timestamp. A backup that fails deletes its files if it can.
@@ -72,51 +83,126 @@ public final class BackupJob {
         return take(isIncremental, keepHistory).manifest().at();
     }
 
-    @SuppressWarnings("try") // the lock is only held
-    StoredBackup take(boolean isIncremental, Duration keepHistory) throws IOException {
-        long began = context.clock().nanos();
-        try (ClusterLink link = ClusterLink.open(context, () -> hasFailed || workers.hasFailed());
-                Closeable lock = storage.lock()) {
+    /// As [#run], with checkpoints if the storage is remote.
+    StoredBackup takeResumable(boolean isIncremental, Duration keepHistory) throws IOException {
+        isResumable = true;
+        return take(isIncremental, keepHistory);
+    }
+
+    /// Continues a backup from its checkpoint, under its own id and timestamp.
+    StoredBackup resume(ExportState.Saved saved, Duration keepHistory) throws IOException {
+        isResumable = true;
+        isShared = true;
+        Manifest begun = saved.state().manifest();
+        BackupService.Point parent =
+                begun.isFull() ? null : new BackupService.Point(begun.parent(), begun.since());
+        context.output().accept("resuming " + saved.files().path());
+        try (ClusterLink link = ClusterLink.open(context);
+                runner) {
             BackupService service = link.service();
-            Manifest parent = isIncremental ? parent() : null;
-            long replaced = parent == null ? newestId() : parent.id();
-            BackupFiles partial = directory.create(parent == null, id);
-            Manifest manifest;
-            try {
-                manifest = export(service, parent, partial);
-                service.hold(new BackupService.Point(id, manifest.at()), keepHistory.toMillis());
-                directory.requireNotOvertaken(partial.folder());
-            } catch (IOException | RuntimeException failure) {
-                abandon(service, partial, failure);
-                if (failure instanceof QuorateException error
-                        && error.code() == ErrorCode.SNAPSHOT_TOO_OLD) {
-                    throw historyGone(parent, error);
-                }
-                throw failure;
+            // Fails for the backup of another cluster.
+            service.hold(new BackupService.Point(begun.id(), begun.since()), HOLD_MILLIS);
+            TaskRunner.Body<Manifest> rest =
+                    () ->
+                            export(
+                                    service,
+                                    saved.files(),
+                                    saved.state(),
+                                    link.control().boundaries());
+            return runner.asJob(
+                    link,
+                    random,
+                    JobSpec.Kind.BACKUP,
+                    description(begun.isFull()),
+                    () -> complete(service, saved.files(), begun.id(), parent, keepHistory, rest));
+        }
+    }
+
+    @SuppressWarnings("try") // the lock is only held
+    private StoredBackup take(boolean isIncremental, Duration keepHistory) throws IOException {
+        try (ClusterLink link = ClusterLink.open(context);
+                Closeable lock = storage.lock();
+                runner) {
+            return runner.asJob(
+                    link,
+                    random,
+                    JobSpec.Kind.BACKUP,
+                    description(!isIncremental),
+                    () -> takeAfter(isIncremental ? parent() : null, link.service(), keepHistory));
+        }
+    }
+
+    private StoredBackup takeAfter(
+            BackupService.@Nullable Point parent, BackupService service, Duration keepHistory)
+            throws IOException {
+        long id = random | 1;
+        isResumable &= runner.isDistributed();
+        BackupFiles files =
+                directory.create(
+                        parent == null,
+                        id,
+                        runner.isUpgraded() ? BackupFormat.INDEXED : BackupFormat.FLAT);
+        return complete(
+                service, files, id, parent, keepHistory, () -> begin(service, files, id, parent));
+    }
+
+    private String description(boolean isFull) {
+        return (isFull ? "full" : "incremental") + " backup to " + storage;
+    }
+
+    /// Runs the export and finishes the backup, or cleans up after its failure.
+    private StoredBackup complete(
+            BackupService service,
+            BackupFiles partial,
+            long id,
+            BackupService.@Nullable Point parent,
+            Duration keepHistory,
+            TaskRunner.Body<Manifest> export)
+            throws IOException {
+        long began = context.clock().nanos();
+        long replaced;
+        Manifest manifest;
+        try {
+            replaced = parent == null ? newestId() : parent.backup();
+            manifest = export.run();
+            runner.exchange();
+            service.hold(new BackupService.Point(id, manifest.at()), keepHistory.toMillis());
+            directory.requireNotOvertaken(partial.folder());
+        } catch (IOException | RuntimeException failure) {
+            abandon(service, partial, id, failure);
+            if (failure instanceof QuorateException error
+                    && error.code() == ErrorCode.SNAPSHOT_TOO_OLD) {
+                throw historyGone(parent, error);
             }
-            StoredBackup backup = finish(service, partial, manifest);
+            throw failure;
+        }
+        StoredBackup backup = finish(service, partial, manifest);
+        reportComplete(backup, keepHistory, began);
+        if (replaced != id) {
+            release(service, replaced);
+        }
+        deleteOvertaken(backup);
+        return backup;
+    }
+
+    private void reportComplete(StoredBackup backup, Duration keepHistory, long beganNanos) {
+        Block.Totals totals = backup.manifest().totals();
+        context.output()
+                .accept(
+                        String.format(
+                                Locale.ROOT,
+                                "%s is complete: %,d records, %s, in %s",
+                                backup.path(),
+                                totals.versions(),
+                                Progress.size(totals.storedBytes()),
+                                Progress.seconds(context.clock().nanos() - beganNanos)));
+        if (keepHistory.isPositive()) {
             context.output()
                     .accept(
-                            String.format(
-                                    Locale.ROOT,
-                                    "%s is complete: %,d records, %s, in %s",
-                                    backup.path(),
-                                    manifest.blocks().stream()
-                                            .mapToLong(Manifest.Block::versions)
-                                            .sum(),
-                                    Progress.size(manifest.storedBytes()),
-                                    Progress.seconds(context.clock().nanos() - began)));
-            if (keepHistory.isPositive()) {
-                context.output()
-                        .accept(
-                                "the cluster keeps old row versions for the next incremental backup until "
-                                        + Instant.ofEpochMilli(context.clock().wallMillis())
-                                                .plus(keepHistory)
-                                                .truncatedTo(ChronoUnit.SECONDS));
-            }
-            release(service, replaced);
-            deleteOvertaken(backup);
-            return backup;
+                            "the cluster keeps old row versions for the next incremental backup until "
+                                    + Instant.ofEpochMilli(context.clock().wallMillis())
+                                            .plus(keepHistory)
+                                            .truncatedTo(ChronoUnit.SECONDS));
         }
     }
 
@@ -128,8 +214,10 @@ public final class BackupJob {
             directory.requireNotOvertaken(backup.files().folder());
             return backup;
         } catch (IOException | RuntimeException failure) {
-            hasFailed = true;
-            release(service, id);
+            runner.fail(failure);
+            if (!isShared) {
+                release(service, manifest.id());
+            }
             throw failure;
         }
     }
@@ -147,19 +235,19 @@ public final class BackupJob {
 
     /// Extending a chain that cannot be restored would only look like a backup. Remote files are not downloaded for
     /// this: their sizes are checked.
-    private Manifest parent() throws IOException {
+    private BackupService.Point parent() throws IOException {
         BackupDirectory.Chain chain = directory.newestChain();
         try {
-            if (storage.isRemote()) {
-                chain.requireFiles();
-            } else {
-                chain.verify(context, workers);
-            }
+            Verification.run(
+                    chain.backups(), runner, storage.isRemote() ? 0 : VERIFIED_BYTES, random);
         } catch (QuorateException damaged) {
+            if (damaged.code() != ErrorCode.DATA_CORRUPTED) {
+                throw damaged;
+            }
             throw damaged.withHint(
                     "An incremental backup on top of it could not be restored. Take a full backup.");
         }
-        return chain.last();
+        return new BackupService.Point(chain.last().id(), chain.last().at());
     }
 
     /// Of the backup whose hold a full one replaces; 0 if there is none.
@@ -175,16 +263,11 @@ public final class BackupJob {
         return backup == null ? 0 : backup.manifest().id();
     }
 
-    private Manifest export(BackupService service, @Nullable Manifest parent, BackupFiles folder)
+    private Manifest begin(
+            BackupService service, BackupFiles files, long id, BackupService.@Nullable Point parent)
             throws IOException {
-        renewedNanos = context.clock().nanos();
-        BackupService.Plan plan =
-                service.begin(
-                        id,
-                        parent == null ? null : new BackupService.Point(parent.id(), parent.at()),
-                        HOLD_MILLIS);
+        BackupService.Plan plan = service.begin(id, parent, HOLD_MILLIS);
         Timestamp since = parent == null ? plan.at() : parent.at();
-        List<List<VersionQuery>> regions = queriesByRegion(plan, since);
         context.output()
                 .accept(
                         (parent == null
@@ -193,83 +276,75 @@ public final class BackupJob {
                                                 + Progress.time(since)
                                                 + " to ")
                                 + Progress.time(plan.at()));
-        Progress progress = new Progress(context, "read", regions.size(), "regions");
-        Map<Integer, List<Manifest.Block>> files = new ConcurrentSkipListMap<>();
-        workers.run(
-                regions.size(),
-                context.parallel(),
-                (number, own) ->
-                        files.put(number, exportRegion(own, regions.get(number), folder, progress)),
-                () -> {
-                    progress.show();
-                    if (context.clock().nanos() - renewedNanos >= RENEW_NANOS) {
-                        renewedNanos = context.clock().nanos();
-                        service.hold(new BackupService.Point(id, since), HOLD_MILLIS);
-                    }
-                });
+        if (runner.isDistributed()) {
+            storage.write(files.folder(), ExportTask.MARKER, ByteSlice.EMPTY);
+        }
+        Manifest empty =
+                new Manifest(
+                        files.format(),
+                        id,
+                        parent == null ? 0 : parent.backup(),
+                        since,
+                        plan.at(),
+                        plan.nextId(),
+                        List.of(),
+                        null);
+        return export(
+                service,
+                files,
+                new ExportState(empty, List.of(), 0, plan.spans()),
+                plan.boundaries());
+    }
+
+    private Manifest export(
+            BackupService service, BackupFiles files, ExportState from, List<ByteSlice> boundaries)
+            throws IOException {
+        BackupService.Point held =
+                new BackupService.Point(from.manifest().id(), from.manifest().since());
+        Exporter exporter = new Exporter(runner, files, context.pageBytes(), from, boundaries);
+        renewedNanos = context.clock().nanos();
+        long savedNanos = renewedNanos;
+        while (exporter.advance()) {
+            renewIfDue(service, held);
+            if (isResumable && context.clock().nanos() - savedNanos >= CHECKPOINT_NANOS) {
+                isShared = true;
+                exporter.state().save(files);
+                savedNanos = context.clock().nanos();
+            }
+        }
+        Manifest manifest = exporter.state().manifest();
+        if (runner.isDistributed()) {
+            directory.requireNotOvertaken(files.folder());
+            new StoredBackup(files, manifest)
+                    .requireFiles(() -> {
+                        runner.keepAlive();
+                        renewIfDue(service, held);
+                    });
+        }
         ByteSlice clocks = service.clockHistory();
-        return new Manifest(
-                id,
-                parent == null ? 0 : parent.id(),
-                since,
-                plan.at(),
-                plan.nextId(),
-                files.values().stream().flatMap(List::stream).toList(),
+        return manifest.with(
+                manifest.blocks(),
                 clocks.isEmpty() ? null : ClockHistory.read(new ByteReader(clocks)));
     }
 
-    /// Regions may split and merge later: a query continues across their boundaries.
-    private List<List<VersionQuery>> queriesByRegion(BackupService.Plan plan, Timestamp since) {
-        NavigableSet<ByteSlice> boundaries = new TreeSet<>(plan.boundaries());
-        boundaries.add(ByteSlice.EMPTY);
-        SortedMap<ByteSlice, List<VersionQuery>> regions = new TreeMap<>();
-        for (BackupService.Span span : plan.spans()) {
-            ByteSlice start = boundaries.floor(span.range().start());
-            while (start != null) {
-                ByteSlice end = boundaries.higher(start);
-                KeyRange part = span.range().intersect(new KeyRange(start, end));
-                if (part.isEmpty()) {
-                    break;
-                }
-                regions.computeIfAbsent(start, _ -> new ArrayList<>())
-                        .add(
-                                new VersionQuery(
-                                        part, since, plan.at(), span.isNew(), context.pageBytes()));
-                start = end;
-            }
-        }
-        return List.copyOf(regions.values());
-    }
-
-    private List<Manifest.Block> exportRegion(
-            BackupService service,
-            List<VersionQuery> queries,
-            BackupFiles folder,
-            Progress progress)
-            throws IOException {
-        try (PageWriter writer =
-                new PageWriter(
-                        folder, lastFile::incrementAndGet, FILE_PAGES * context.pageBytes())) {
-            for (VersionQuery first : queries) {
-                VersionQuery query = first;
-                while (query != null && !workers.hasFailed()) {
-                    VersionQuery.Result result = service.export(query);
-                    if (!result.page().isEmpty()) {
-                        progress.add(writer.add(result.page()).versions());
-                    }
-                    query = result.rest();
-                }
-            }
-            progress.endPart();
-            return writer.finish();
+    private void renewIfDue(BackupService service, BackupService.Point held) {
+        if (context.clock().nanos() - renewedNanos >= RENEW_NANOS) {
+            renewedNanos = context.clock().nanos();
+            service.hold(held, HOLD_MILLIS);
         }
     }
 
-    private void abandon(BackupService service, BackupFiles partial, Exception failure) {
-        hasFailed = true;
-        release(service, id);
+    private void abandon(BackupService service, BackupFiles partial, long id, Exception failure) {
+        runner.fail(failure);
         try {
-            storage.delete(partial.folder());
+            if (!isShared) {
+                release(service, id);
+                storage.delete(partial.folder());
+            } else if (runner.isCancelled()
+                    || (failure instanceof QuorateException error
+                            && FINAL.contains(error.code()))) {
+                ExportState.discard(partial);
+            }
         } catch (IOException left) {
             failure.addSuppressed(left);
         }
@@ -283,7 +358,8 @@ public final class BackupJob {
         }
     }
 
-    private static QuorateException historyGone(@Nullable Manifest parent, QuorateException cause) {
+    private static QuorateException historyGone(
+            BackupService.@Nullable Point parent, QuorateException cause) {
         if (parent == null) {
             return new QuorateException(
                             ErrorCode.SNAPSHOT_TOO_OLD,

@@ -1,8 +1,11 @@
 package io.quorate.server.backup;
 
 import io.quorate.server.backup.encryption.BackupKeys;
+import io.quorate.server.backup.format.BackupFiles;
+import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.BackupStorage;
 import io.quorate.server.backup.storage.DirectoryStorage;
+import io.quorate.server.backup.storage.Folder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +15,14 @@ public record BackupLocation(BackupStorage storage, BackupKeys keys) implements 
     /// A directory of unencrypted backups, which needs no closing.
     public static BackupLocation of(Path directory) {
         return new BackupLocation(new DirectoryStorage(directory), BackupKeys.NONE);
+    }
+
+    BackupFiles open(BackupFiles.Reference backup) {
+        return backup.open(storage, keys);
+    }
+
+    StoredBackup open(Folder folder) throws IOException {
+        return StoredBackup.open(storage, keys, folder);
     }
 
     @Override

@@ -3,23 +3,18 @@ package io.quorate.server.backup;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// One turn of a schedule: an incremental backup where that is possible, and a full one where that is due or necessary.
 public final class BackupRotation {
-    /// The history is gone, or the previous backups are damaged or have another key.
-    private static final Set<ErrorCode> NEEDS_FULL =
-            Set.of(
-                    ErrorCode.SNAPSHOT_TOO_OLD,
-                    ErrorCode.DATA_CORRUPTED,
-                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE);
 
     private final JobContext context;
     private final BackupLocation location;
@@ -71,6 +66,13 @@ public final class BackupRotation {
     public void turn(Duration every, Duration fullEvery, Consumer<Taken> taken) throws IOException {
         boolean hasIncrementals = every.compareTo(fullEvery) < 0;
         Duration keepHistory = hasIncrementals ? every.multipliedBy(2) : Duration.ZERO;
+        StoredBackup resumed = resume(keepHistory);
+        if (resumed != null) {
+            taken.accept(taken(resumed));
+            if (resumed.manifest().isFull()) {
+                return;
+            }
+        }
         if (hasIncrementals && directory.newest() != null) {
             try {
                 Timestamp full = directory.newestChain().backups().getFirst().manifest().at();
@@ -81,7 +83,7 @@ public final class BackupRotation {
                     return;
                 }
             } catch (QuorateException failure) {
-                if (!NEEDS_FULL.contains(failure.code())) {
+                if (!BackupJob.FINAL.contains(failure.code())) {
                     throw failure;
                 }
                 context.output()
@@ -91,10 +93,30 @@ public final class BackupRotation {
         taken.accept(take(false, keepHistory));
     }
 
+    /// Finishes the backup that an earlier turn has left; null if there is none that can be continued.
+    private @Nullable StoredBackup resume(Duration keepHistory) throws IOException {
+        ExportState.Saved saved = ExportState.find(location);
+        try {
+            return saved == null
+                    ? null
+                    : new BackupJob(context, location, random.getAsLong())
+                            .resume(saved, keepHistory);
+        } catch (QuorateException failure) {
+            if (!BackupJob.FINAL.contains(failure.code())) {
+                throw failure;
+            }
+            context.output().accept("warning: taking a new backup, since " + failure.message());
+            return null;
+        }
+    }
+
     private Taken take(boolean isIncremental, Duration keepHistory) throws IOException {
-        StoredBackup backup =
+        return taken(
                 new BackupJob(context, location, random.getAsLong())
-                        .take(isIncremental, keepHistory);
+                        .takeResumable(isIncremental, keepHistory));
+    }
+
+    private static Taken taken(StoredBackup backup) {
         return new Taken(
                 backup.manifest().id(), backup.manifest().at(), backup.files().folder().name());
     }

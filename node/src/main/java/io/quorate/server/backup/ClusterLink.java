@@ -5,6 +5,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.BackupService;
 import io.quorate.sql.api.BackupWire;
+import io.quorate.sql.internal.backup.JobControl;
+import io.quorate.sql.internal.backup.JobControlWire;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +33,11 @@ final class ClusterLink implements AutoCloseable {
     private final JobContext context;
     private final BooleanSupplier isAbandoned;
     private int gateway;
+    private boolean repeats = true;
     private Gateways.@Nullable Connection connection;
 
     /// @param gateway the node to try first
-    /// @param isAbandoned whether the job has failed elsewhere, so that nothing is repeated
+    /// @param isAbandoned whether the job has failed elsewhere, so that no further call is made
     ClusterLink(JobContext context, int gateway, BooleanSupplier isAbandoned) {
         this.context = context;
         this.gateway = gateway;
@@ -42,9 +45,9 @@ final class ClusterLink implements AutoCloseable {
     }
 
     /// Tries each node once, so that a wrong address fails at once.
-    static ClusterLink open(JobContext context, BooleanSupplier isAbandoned) {
+    static ClusterLink open(JobContext context) {
         for (int gateway = 0; ; gateway++) {
-            ClusterLink link = new ClusterLink(context, gateway, isAbandoned);
+            ClusterLink link = new ClusterLink(context, gateway, () -> false);
             try {
                 link.connection = context.gateways().connect(gateway);
                 return link;
@@ -61,9 +64,21 @@ final class ClusterLink implements AutoCloseable {
         return new BackupWire(this::call);
     }
 
+    JobControl control() {
+        return new JobControlWire(service()::controlJob);
+    }
+
+    /// From now on, each call is tried once.
+    void stopRepeating() {
+        repeats = false;
+    }
+
     private ByteSlice call(ByteSlice request) {
         long began = context.clock().nanos();
         for (int failures = 1; ; failures++) {
+            if (isAbandoned.getAsBoolean()) {
+                throw new QuorateException(ErrorCode.QUERY_CANCELED, "the job has ended");
+            }
             try {
                 if (connection == null) {
                     connection = context.gateways().connect(gateway % context.gateways().count());
@@ -71,7 +86,7 @@ final class ClusterLink implements AutoCloseable {
                 return connection.call(request);
             } catch (QuorateException failure) {
                 if (!PASSING.contains(failure.code())
-                        || isAbandoned.getAsBoolean()
+                        || !repeats
                         || context.clock().nanos() - began > PATIENCE_NANOS) {
                     throw failure;
                 }

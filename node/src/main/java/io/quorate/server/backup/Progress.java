@@ -1,57 +1,50 @@
 package io.quorate.server.backup;
 
+import io.quorate.sql.internal.job.Job;
 import io.quorate.tso.api.Timestamp;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
-/// Counts what the threads of a job have done, and tells the user every two seconds.
+/// Counts the work of one phase of a job, and tells the user every two seconds.
 final class Progress {
     private static final long INTERVAL_NANOS = 2_000_000_000L;
 
     private final JobContext context;
-    private final String verb;
-    private final String unit;
-    private final int parts;
-    private final AtomicInteger partsDone = new AtomicInteger();
-    private final AtomicLong records = new AtomicLong();
+    private final String phase;
+    private final long total;
+    private long done;
+    private long records;
     private long shownNanos;
 
-    Progress(JobContext context, String verb, int parts, String unit) {
+    /// @param total the work in any unit; 0 if unknown
+    Progress(JobContext context, String phase, long total) {
         this.context = context;
-        this.verb = verb;
-        this.parts = parts;
-        this.unit = unit;
+        this.phase = phase;
+        this.total = total;
         shownNanos = context.clock().nanos();
     }
 
-    void add(long count) {
-        records.addAndGet(count);
+    void add(long work, long moreRecords) {
+        done += work;
+        records += moreRecords;
     }
 
-    void endPart() {
-        partsDone.incrementAndGet();
-    }
-
-    long records() {
-        return records.get();
+    Job.Progress ofJob() {
+        return new Job.Progress(phase, done, total);
     }
 
     void show() {
         long now = context.clock().nanos();
-        if (now - shownNanos >= INTERVAL_NANOS) {
+        if (total > 0 && now - shownNanos >= INTERVAL_NANOS) {
             shownNanos = now;
             context.output()
                     .accept(
                             String.format(
                                     Locale.ROOT,
-                                    "%s %d of %d %s, %,d records",
-                                    verb,
-                                    partsDone.get(),
-                                    parts,
-                                    unit,
-                                    records()));
+                                    "%s: %d %%, %,d records",
+                                    phase,
+                                    100 * done / total,
+                                    records));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.server.backup;
 
+import io.quorate.server.backup.format.Manifest;
+import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.Folder;
 import java.io.Closeable;
 import java.io.IOException;

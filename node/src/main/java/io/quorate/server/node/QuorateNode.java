@@ -30,6 +30,7 @@ import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.StorageEngines;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.server.backup.NodeTasks;
 import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.server.monitor.NodeMonitor;
@@ -73,6 +74,7 @@ public final class QuorateNode implements AutoCloseable {
     private final RegionStore regions;
     private final Transactions transactions;
     private final QuorateSql sql;
+    private final NodeTasks backupTasks;
     private final GarbageCollection garbageCollection;
     private final NodeRegistry registry;
     private final NodeMonitor monitor;
@@ -210,6 +212,7 @@ public final class QuorateNode implements AutoCloseable {
         machine.network()
                 .serve(JoinService.JOIN, (_, request) -> JoinService.admit(registry, request));
         transactions.setMembers(tso.meta()::currentNodes);
+        backupTasks = new NodeTasks(env, sql, limits.heap());
         sql.start();
         sql.jobs().schedule(new LayoutConversionJob(env, sql.jobs(), regions.conversion()));
         regions.keepTogether(sql.keyGroups());
@@ -300,7 +303,14 @@ public final class QuorateNode implements AutoCloseable {
         if (backups != null) {
             throw new IllegalStateException("a node has one backup schedule");
         }
-        backups = new BackupScheduler(env, transactions, sql, schedule);
+        backups = new BackupScheduler(env, transactions, sql.jobs(), backupTasks, schedule);
+    }
+
+    /// Lets this node read and write a remote storage for backups and restores that others drive.
+    ///
+    /// @param name its URL
+    public void allowBackupStorage(String name, BackupSchedule.Opener location) {
+        backupTasks.allow(name, location::open);
     }
 
     /// From now on compares the replicas of each region that is led here once in that time. Once.

@@ -4,8 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.server.backup.encryption.BackupKeys;
+import io.quorate.server.backup.format.BackupFiles;
+import io.quorate.server.backup.format.BackupFormat;
+import io.quorate.server.backup.format.Block;
+import io.quorate.server.backup.format.BlockCursor;
+import io.quorate.server.backup.format.DataFile;
+import io.quorate.server.backup.format.Envelope;
+import io.quorate.server.backup.format.IndexWriter;
+import io.quorate.server.backup.format.Manifest;
+import io.quorate.server.backup.format.MergedRows;
+import io.quorate.server.backup.format.PageReader;
+import io.quorate.server.backup.format.PageWriter;
+import io.quorate.server.backup.format.StoredBackup;
 import io.quorate.server.backup.storage.DirectoryStorage;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.tso.api.Timestamp;
@@ -20,11 +33,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Encryption and retention, on backups that are written without a cluster.
+@ParameterizedClass
+@EnumSource(BackupFormat.class)
 final class StoredBackupsTest {
     private static final String OLD_KEY = "0f".repeat(32);
     private static final String NEW_KEY = "A7".repeat(32);
@@ -32,48 +49,104 @@ final class StoredBackupsTest {
 
     @TempDir private Path root;
     private long lastId;
+    @Parameter BackupFormat format;
 
     @Test
     void encryptedPagesAreReadWithAnyListedKeyAndOnlyWithIt() throws IOException {
         StoredBackup backup = write(location(OLD_KEY), null, 1, 9);
         Folder folder = backup.files().folder();
-        assertThat(backup.manifest().files()).hasSizeBetween(2, 8);
-        assertThat(keysOf(StoredBackup.open(location(NEW_KEY, "# old", "", OLD_KEY), folder)))
+
+        assertThat(keysOf(location(NEW_KEY, "# old", "", OLD_KEY).open(folder)))
                 .hasSize(9)
                 .isSorted()
                 .allMatch(key -> key.startsWith(ROW));
         assertThat(Files.readString(file(backup, "manifest"), StandardCharsets.ISO_8859_1))
                 .doesNotContain(ROW);
-        assertThatThrownBy(() -> StoredBackup.open(location(NEW_KEY), folder))
+        assertThatThrownBy(() -> location(NEW_KEY).open(folder))
                 .hasMessageEndingWith("is encrypted with a key that is not in --backup-key-file");
-        assertThatThrownBy(() -> StoredBackup.open(location(), folder))
+        assertThatThrownBy(() -> location().open(folder))
                 .hasMessageContaining("is encrypted; give its key");
 
         StoredBackup plain = write(location(), null, 2, 9);
         assertThat(Files.readString(file(plain, "manifest"), StandardCharsets.ISO_8859_1))
                 .contains(ROW);
-        assertThatThrownBy(() -> StoredBackup.open(location(OLD_KEY), plain.files().folder()))
+        assertThatThrownBy(() -> location(OLD_KEY).open(plain.files().folder()))
                 .hasMessageContaining("is not encrypted");
     }
 
     @Test
     void equalPagesAreStoredDifferentlyAndDecryptOnlyInTheirPlace() throws IOException {
         BackupDirectory directory = new BackupDirectory(location(OLD_KEY));
-        BackupFiles one = directory.create(true, 1);
-        BackupFiles other = directory.create(true, 1);
+        BackupFiles one = directory.create(true, 1, format);
+        // In an indexed backup, the other file is that of a repeated task.
+        BackupFiles again = format == BackupFormat.FLAT ? directory.create(true, 1, format) : one;
+        DataFile first = newFile(one, 1);
+        DataFile second = newFile(one, 2);
+        DataFile other = newFile(again, 1);
         ByteSlice page = ByteSlice.utf8(ROW);
-        ByteSlice stored = one.encrypt(1, 5, page);
+        ByteSlice stored = first.encrypt(5, page);
         assertThat(
                         List.of(
                                 stored,
-                                one.encrypt(2, 5, page),
-                                one.encrypt(1, 6, page),
-                                other.encrypt(1, 5, page)))
+                                second.encrypt(5, page),
+                                first.encrypt(6, page),
+                                other.encrypt(5, page)))
                 .doesNotHaveDuplicates();
-        assertThat(one.decrypt(1, 5, stored)).isEqualTo(page);
-        assertThat(one.decrypt(2, 5, stored)).isNull();
-        assertThat(one.decrypt(1, 6, stored)).isNull();
-        assertThat(other.decrypt(1, 5, stored)).isNull();
+        assertThat(first.decrypt(5, stored)).isEqualTo(page);
+        assertThat(second.decrypt(5, stored)).isNull();
+        assertThat(first.decrypt(6, stored)).isNull();
+        assertThat(other.decrypt(5, stored)).isNull();
+        assertThat(Envelope.seal(one, page)).isNotEqualTo(Envelope.seal(again, page));
+    }
+
+    @Test
+    void anIndexKeepsTheManifestSmallAndFindsAKeyByOnePath() throws IOException {
+        StoredBackup backup = write(location(), null, 1, 96);
+        assertThat(keysOf(backup)).hasSize(96).isSorted();
+        assertThat(backup.manifest().totals().versions()).isEqualTo(96);
+        assertThat(backup.manifest().blocks()).hasSize(format == BackupFormat.FLAT ? 96 : 2);
+        KeyRange key = KeyRange.prefix(ByteSlice.utf8(ROW + 150));
+        List<Block> read = new ArrayList<>();
+        BlockCursor blocks =
+                new BlockCursor(
+                        backup.files(),
+                        Block.meeting(backup.manifest().blocks(), key),
+                        block -> block.meets(key),
+                        read::add);
+        assertThat(blocks.next().first()).isEqualTo(key.start());
+        assertThat(blocks.next()).isNull();
+        assertThat(read).hasSize(format == BackupFormat.FLAT ? 0 : 3);
+    }
+
+    @Test
+    void aChainMixesFormats() throws IOException {
+        StoredBackup full = write(location(OLD_KEY), null, 1, 9);
+        format = format == BackupFormat.FLAT ? BackupFormat.INDEXED : BackupFormat.FLAT;
+        write(location(OLD_KEY), full, 2, 2);
+        BackupDirectory.Chain chain = new BackupDirectory(location(OLD_KEY)).latest();
+        List<PageReader> readers = new ArrayList<>();
+        for (StoredBackup backup : chain.backups()) {
+            readers.add(new PageReader(backup.files(), backup.manifest().blocks(), _ -> true));
+        }
+        StringBuilder values = new StringBuilder();
+        for (MergedRows rows = new MergedRows(readers, KeyRange.ALL, chain.at()); rows.next(); ) {
+            values.append(rows.value().toUtf8());
+        }
+        assertThat(values).hasToString("221111111");
+    }
+
+    private DataFile newFile(BackupFiles files, int number) {
+        return new DataFile(files, new PageWriter(files, number).add(page(0)).file());
+    }
+
+    /// Its value is the id of the last backup.
+    private VersionPage page(int number) {
+        VersionPage.Builder page = new VersionPage.Builder();
+        page.add(
+                ByteSlice.utf8(ROW + (100 + number)),
+                Timestamp.ZERO,
+                ByteSlice.utf8(String.valueOf(lastId)));
+        return page.take();
     }
 
     @Test
@@ -86,9 +159,10 @@ final class StoredBackupsTest {
         for (int position = 0; position < end; position++) {
             byte[] altered = whole.clone();
             altered[position] ^= 0x10;
-            ByteBuffer.wrap(altered).putInt(end, DataFile.checksum(altered, end));
+            ByteBuffer.wrap(altered)
+                    .putInt(end, DataFile.checksum(ByteSlice.wrap(altered, 0, end)));
             Files.write(file, altered);
-            assertThatThrownBy(() -> StoredBackup.open(location, backup.files().folder()))
+            assertThatThrownBy(() -> location.open(backup.files().folder()))
                     .hasMessageContaining(backup.path());
         }
     }
@@ -164,31 +238,35 @@ final class StoredBackupsTest {
 
     private StoredBackup write(BackupLocation location, StoredBackup parent, int minute, int pages)
             throws IOException {
-        BackupFiles files = new BackupDirectory(location).create(parent == null, ++lastId);
+        BackupFiles files = new BackupDirectory(location).create(parent == null, ++lastId, format);
         Timestamp at = Timestamp.of(60_000L * minute, 0);
-        try (PageWriter writer = new PageWriter(files, new AtomicInteger()::incrementAndGet, 150)) {
-            for (int number = 0; number < pages; number++) {
-                VersionPage.Builder page = new VersionPage.Builder();
-                page.add(ByteSlice.utf8(ROW + number), Timestamp.ZERO, ByteSlice.utf8("value"));
-                writer.add(page.take());
+        IndexWriter index = new IndexWriter(files, 4, List.of());
+        for (int first = 0; first < pages; first += 3) {
+            PageWriter writer = new PageWriter(files, first + 1);
+            for (int number = first; number < Math.min(pages, first + 3); number++) {
+                writer.add(page(number));
             }
-            return StoredBackup.finish(
-                    files,
-                    new Manifest(
-                            lastId,
-                            parent == null ? 0 : parent.manifest().id(),
-                            parent == null ? at : parent.manifest().at(),
-                            at,
-                            1,
-                            writer.finish(),
-                            null));
+            for (Block block : writer.finish()) {
+                index.add(block);
+            }
         }
+        return StoredBackup.finish(
+                files,
+                new Manifest(
+                        format,
+                        lastId,
+                        parent == null ? 0 : parent.manifest().id(),
+                        parent == null ? at : parent.manifest().at(),
+                        at,
+                        1,
+                        index.roots(),
+                        null));
     }
 
     private static List<String> keysOf(StoredBackup backup) throws IOException {
-        backup.requireFiles();
+        backup.requireFiles(() -> {});
         List<String> keys = new ArrayList<>();
-        PageReader pages = new PageReader(backup, backup.manifest().blocks());
+        PageReader pages = new PageReader(backup.files(), backup.manifest().blocks(), _ -> true);
         for (VersionPage page = pages.next(); page != null; page = pages.next()) {
             for (VersionPage.Cursor cursor = page.cursor(); cursor.next(); ) {
                 keys.add(cursor.key().toUtf8());

@@ -23,6 +23,7 @@ import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.backup.BackupAccess;
 import io.quorate.sql.backup.BackupSession;
 import io.quorate.sql.backup.Backups;
+import io.quorate.sql.backup.DrivenJobs;
 import io.quorate.sql.backup.HistoryRetention;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
@@ -327,7 +328,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         schemas.store(),
                         services.sessions(),
                         regions,
-                        this::changeSchema);
+                        this::changeSchema,
+                        new DrivenJobs(env, jobs, meta::nodes, processors));
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
     }
 
@@ -595,7 +597,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         Runnable authorize = () -> BackupAccess.requireSuperuser(schemas, user);
         authorize.run();
         slots.acquire(true);
-        return new BackupSession(env, freeProcessId(), backups, authorize, slots::release);
+        return new BackupSession(
+                env, freeProcessId(), backups.forRole(user.oid()), authorize, slots::release);
     }
 
     /// The numbers of a node wrap around, and a session may outlast that.

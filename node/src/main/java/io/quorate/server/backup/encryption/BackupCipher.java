@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
@@ -12,7 +13,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
 import org.jspecify.annotations.Nullable;
 
-/// AES-256-GCM under a key of one backup alone, derived from the user's key and a random salt with HKDF-SHA256. The
+/// AES-256-GCM under a key of one backup or file alone, derived from the user's key and a random salt with HKDF-SHA256. The
 /// nonce is the position of a block, so none repeats under a key, and a block decrypts only where it was written.
 /// Thread-safe.
 public final class BackupCipher {
@@ -24,10 +25,12 @@ public final class BackupCipher {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
 
+    private final byte[] userKey;
     private final SecretKey key;
     private final ByteSlice header;
 
     BackupCipher(byte[] userKey, byte[] salt) {
+        this.userKey = userKey;
         try {
             KDF kdf = KDF.getInstance("HKDF-SHA256");
             key = kdf.deriveKey("AES", derivation(userKey, salt, "quorate backup data", KEY_BYTES));
@@ -37,6 +40,23 @@ public final class BackupCipher {
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("this JVM cannot derive keys with HKDF", missing);
         }
+    }
+
+    /// A salt must never repeat, so it does not come from a seeded source.
+    static BackupCipher withRandomSalt(byte[] userKey) {
+        byte[] salt = new byte[SALT_BYTES];
+        new SecureRandom().nextBytes(salt);
+        return new BackupCipher(userKey, salt);
+    }
+
+    /// An unrelated cipher under the same user's key.
+    public BackupCipher withNewSalt() {
+        return withRandomSalt(userKey);
+    }
+
+    /// The cipher under the same user's key whose salt is a file's random name.
+    public BackupCipher forFile(String name) {
+        return new BackupCipher(userKey, name.getBytes(StandardCharsets.US_ASCII));
     }
 
     private static HKDFParameterSpec derivation(

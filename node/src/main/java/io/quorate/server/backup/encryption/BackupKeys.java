@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -58,14 +57,9 @@ public final class BackupKeys {
         return keys.isEmpty();
     }
 
-    /// For a new backup; null without keys. Its salt must never repeat, so it does not come from a seeded source.
+    /// For a new backup; null without keys.
     public @Nullable BackupCipher newCipher() {
-        if (keys.isEmpty()) {
-            return null;
-        }
-        byte[] salt = new byte[BackupCipher.SALT_BYTES];
-        new SecureRandom().nextBytes(salt);
-        return new BackupCipher(keys.getFirst(), salt);
+        return keys.isEmpty() ? null : BackupCipher.withRandomSalt(keys.getFirst());
     }
 
     /// The cipher that has this [header][BackupCipher#header]; null if its key is not among these.

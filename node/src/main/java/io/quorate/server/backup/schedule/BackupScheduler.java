@@ -3,24 +3,28 @@ package io.quorate.server.backup.schedule;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
-import io.quorate.sql.QuorateSql;
+import io.quorate.server.backup.NodeTasks;
+import io.quorate.sql.internal.job.JobSource;
+import io.quorate.sql.internal.job.Jobs;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's part in a [BackupSchedule]. It polls the [ScheduleState], and the first node to find a backup due takes a
-/// lease there and renews it while the backup runs. The lease only avoids double work: the storage stays consistent
-/// if two backups run at once.
-public final class BackupScheduler implements AutoCloseable {
+/// A node's part in a [BackupSchedule]. The job scheduler gives each turn to one node. That node also keeps a lease in the
+/// [ScheduleState], which is all that nodes of 0.3.0 heed. Both only avoid double work: the storage stays consistent if two
+/// backups run at once.
+public final class BackupScheduler implements JobSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
 
     private static final long POLL_MILLIS_MAX = 10_000;
@@ -34,27 +38,30 @@ public final class BackupScheduler implements AutoCloseable {
 
     private final Env env;
     private final TransactionManager transactions;
-    private final QuorateSql sql;
+    private final NodeTasks tasks;
     private final BackupSchedule schedule;
     private final ByteSlice key;
     private final long retryMillis;
-    private final Cancellation closing = new Cancellation();
-    private final Tasks.Task loop;
+    private final Runnable stop;
 
     /// The moment from which the age counts, by this node's monotonic clock. The age grows on without a cluster.
     private volatile long lastGoodNanos;
 
-    /// Owned by the loop, as is `pausedUntilNanos`.
-    private @Nullable ScheduledRun running;
+    private volatile long pausedUntilNanos;
+    private boolean hasWarned; // owned by the thread that calls due
 
-    private long pausedUntilNanos;
+    private record Seen(ScheduleState state, long nowMillis) {}
 
     /// Starts at once.
     public BackupScheduler(
-            Env env, TransactionManager transactions, QuorateSql sql, BackupSchedule schedule) {
+            Env env,
+            TransactionManager transactions,
+            Jobs jobs,
+            NodeTasks tasks,
+            BackupSchedule schedule) {
         this.env = env;
         this.transactions = transactions;
-        this.sql = sql;
+        this.tasks = tasks;
         this.schedule = schedule;
         key = ScheduleState.key(schedule.name());
         retryMillis = Math.min(RETRY_MILLIS_MAX, schedule.every().toMillis() / 4);
@@ -70,74 +77,73 @@ public final class BackupScheduler implements AutoCloseable {
                 .gauge(
                         "quorate_server_backup_interval_seconds",
                         () -> schedule.every().toSeconds());
-        loop = env.tasks().start("backup-schedule", () -> closing.run(env, this::poll));
+        tasks.allow(schedule.name(), schedule.location()::open);
+        stop = jobs.schedule(this);
     }
 
-    private void poll() {
-        long pollNanos = Math.min(POLL_MILLIS_MAX, retryMillis) * NANOS_PER_MILLI;
-        boolean hasWarned = false;
-        while (!closing.isCancelled()) {
-            if (ClusterFeature.SCHEDULED_BACKUPS.isActive(env)) {
-                env.tasks().attempt("backup-schedule", this::round);
-            } else if (!hasWarned) {
+    @Override
+    public Duration interval() {
+        return Duration.ofMillis(Math.min(POLL_MILLIS_MAX, retryMillis));
+    }
+
+    @Override
+    public List<JobSource.Due> due() {
+        if (!ClusterFeature.SCHEDULED_BACKUPS.isActive(env)) {
+            if (!hasWarned) {
                 hasWarned = true;
                 log.warn("scheduled backups begin when all nodes run this release");
             }
-            ScheduledRun run = running;
-            if (run == null || run.succeeded().isDone()) {
-                Cancellation.sleep(env, pollNanos);
-            } else {
-                run.succeeded().await(env, pollNanos);
-            }
+            return List.of();
         }
+        Seen seen = update((state, _) -> state);
+        return isDue(seen.state(), seen.nowMillis())
+                ? List.of(new JobSource.Due("backup " + schedule.name(), this::takeTurn))
+                : List.of();
     }
 
-    /// A round that fails, as when two nodes take the lease at once, is repeated at the next poll.
-    private void round() {
+    private boolean isDue(ScheduleState state, long nowMillis) {
+        return env.clock().nanos() - pausedUntilNanos >= 0
+                && state.isDue(nowMillis, schedule.every(), !ClusterFeature.JOBS.isActive(env));
+    }
+
+    private void takeTurn() {
+        long id = env.random().nextLong() | 1;
+        ScheduleState claimed =
+                update((state, now) ->
+                                isDue(state, now) ? state.busy(id, now + LEASE_MILLIS) : state)
+                        .state();
+        if (claimed.runner() != id) {
+            return;
+        }
+        ScheduledRun run = new ScheduledRun(env, tasks, schedule, id, claimed.last());
+        run.start();
         try {
-            Transaction transaction = transactions.begin(OPTIONS);
-            try {
-                advance(transaction);
-            } finally {
-                transaction.rollback();
-            }
-        } catch (QuorateException failure) {
-            log.debug("the state of the backup schedule was not updated", failure);
+            supervise(run);
+        } finally {
+            run.cancel();
+            // A run that hangs in the storage makes no further call to the node.
+            Cancellation.ignore(() -> run.succeeded().await(env, STOP_NANOS));
         }
     }
 
-    private void advance(Transaction transaction) {
-        ByteSlice value = transaction.get(key);
-        long nowMillis = transaction.start().millis();
-        ScheduleState state =
-                value == null ? ScheduleState.created(nowMillis) : ScheduleState.decode(value);
-        ScheduledRun run = running;
-        Boolean succeeded = run == null ? null : run.succeeded().peek();
-        long claim = 0;
-        if (run != null) {
-            state = reported(state.with(run.newest()), run, succeeded, nowMillis);
-        } else if (state.isDue(nowMillis, schedule.every())
-                && env.clock().nanos() - pausedUntilNanos >= 0) {
-            claim = env.random().nextLong() | 1;
-            state = state.busy(claim, nowMillis + LEASE_MILLIS);
-        }
-        lastGoodNanos = env.clock().nanos() - state.ageMillis(nowMillis) * NANOS_PER_MILLI;
-
-        ByteSlice changed = state.encode();
-        if (!changed.equals(value)) {
-            transaction.put(key, changed);
-            transaction.commit(Timestamp.MAX);
-        }
-
-        if (claim != 0) {
-            ScheduledRun next = new ScheduledRun(env, sql, schedule, claim, state.last());
-            running = next;
-            next.start();
-        } else if (succeeded != null) {
-            running = null;
-            if (!succeeded) {
+    /// Returns when the run's outcome is recorded, or this node has lost its turn.
+    private void supervise(ScheduledRun run) {
+        while (!Cancellation.isWanted()) {
+            Boolean succeeded = run.succeeded().await(env, interval().toNanos());
+            if (succeeded != null && !succeeded) {
                 // The other nodes try first: the cause may be this node's disk or credentials.
                 pausedUntilNanos = env.clock().nanos() + 2 * retryMillis * NANOS_PER_MILLI;
+            }
+            try {
+                Seen seen =
+                        update((state, now) ->
+                                reported(state.with(run.newest()), run, succeeded, now));
+                if (seen.state().runner() != run.id()) {
+                    return;
+                }
+            } catch (QuorateException failure) {
+                log.debug("the state of the backup schedule was not updated", failure);
+                Cancellation.sleep(env, interval().toNanos());
             }
         }
     }
@@ -146,25 +152,46 @@ public final class BackupScheduler implements AutoCloseable {
     private ScheduleState reported(
             ScheduleState state, ScheduledRun run, @Nullable Boolean succeeded, long nowMillis) {
         if (state.runner() != run.id()) {
-            run.cancel();
             return state;
         }
         if (succeeded == null) {
             return state.busy(run.id(), nowMillis + LEASE_MILLIS);
         }
-        return state.busy(0, succeeded ? 0 : nowMillis + retryMillis);
+        long period = schedule.every().toMillis();
+        long retryAtMillis =
+                run.isCancelledByUser()
+                        ? (nowMillis / period + 1) * period
+                        : nowMillis + retryMillis;
+        return state.busy(0, succeeded ? 0 : retryAtMillis);
     }
 
-    /// Stops a running backup; another node repeats it when the lease has ended. Does not wait for a storage that
-    /// hangs, since the run makes no further call to the node.
+    /// @param change gets the state and the oracle's time
+    private Seen update(BiFunction<ScheduleState, Long, ScheduleState> change) {
+        Transaction transaction = transactions.begin(OPTIONS);
+        try {
+            ByteSlice value = transaction.get(key);
+            long nowMillis = transaction.start().millis();
+            ScheduleState state =
+                    change.apply(
+                            value == null
+                                    ? ScheduleState.created(nowMillis)
+                                    : ScheduleState.decode(value),
+                            nowMillis);
+            lastGoodNanos = env.clock().nanos() - state.ageMillis(nowMillis) * NANOS_PER_MILLI;
+            ByteSlice changed = state.encode();
+            if (!changed.equals(value)) {
+                transaction.put(key, changed);
+                transaction.commit(Timestamp.MAX);
+            }
+            return new Seen(state, nowMillis);
+        } finally {
+            transaction.rollback();
+        }
+    }
+
+    /// Stops a running backup, which another node then continues.
     @Override
     public void close() {
-        closing.cancel("the node is stopping");
-        loop.join();
-        ScheduledRun run = running;
-        if (run != null) {
-            run.cancel();
-            run.succeeded().await(env, STOP_NANOS);
-        }
+        stop.run();
     }
 }

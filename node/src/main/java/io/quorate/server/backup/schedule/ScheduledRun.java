@@ -1,6 +1,5 @@
 package io.quorate.server.backup.schedule;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
@@ -10,11 +9,10 @@ import io.quorate.common.event.Events;
 import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.BackupRotation;
 import io.quorate.server.backup.BackupRotation.Taken;
-import io.quorate.server.backup.Gateways;
 import io.quorate.server.backup.JobContext;
+import io.quorate.server.backup.NodeTasks;
+import io.quorate.server.backup.OwnNode;
 import io.quorate.server.backup.Retention;
-import io.quorate.sql.QuorateSql;
-import io.quorate.sql.api.BackupWire;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -32,18 +30,19 @@ final class ScheduledRun {
     private static final String WARNING = "warning: ";
 
     private final Env env;
-    private final QuorateSql sql;
+    private final OwnNode node;
     private final BackupSchedule schedule;
     private final long id;
     private final Cancellation cancellation = new Cancellation();
     private final Promise<Boolean> succeeded = new Promise<>();
     private volatile Taken newest;
+    private volatile boolean isCancelledByUser;
 
     /// @param id not 0
     /// @param previous the schedule's last good backup
-    ScheduledRun(Env env, QuorateSql sql, BackupSchedule schedule, long id, Taken previous) {
+    ScheduledRun(Env env, NodeTasks tasks, BackupSchedule schedule, long id, Taken previous) {
         this.env = env;
-        this.sql = sql;
+        node = tasks.ownNode(cancellation);
         this.schedule = schedule;
         this.id = id;
         newest = previous;
@@ -60,6 +59,11 @@ final class ScheduledRun {
 
     Promise<Boolean> succeeded() {
         return succeeded;
+    }
+
+    /// Whether CANCEL JOB has ended it.
+    boolean isCancelledByUser() {
+        return isCancelledByUser;
     }
 
     void start() {
@@ -89,8 +93,7 @@ final class ScheduledRun {
 
     private void run() {
         JobContext context =
-                JobContext.of(
-                        new OwnNode(), env.tasks(), env.clock(), PARALLEL, ScheduledRun::report);
+                JobContext.of(node, env.tasks(), env.clock(), PARALLEL, ScheduledRun::report);
         try (BackupLocation location = schedule.location().open()) {
             BackupRotation rotation = new BackupRotation(context, location, env.random()::nextLong);
             rotation.requireOwnLocation(this::isOwn, newest.folder());
@@ -108,6 +111,8 @@ final class ScheduledRun {
             }
             succeeded.complete(true);
         } catch (QuorateException failure) {
+            isCancelledByUser =
+                    failure.code() == ErrorCode.QUERY_CANCELED && !cancellation.isCancelled();
             logFailure(failure.message(), failure.hint());
         } catch (IOException | IllegalArgumentException failure) {
             logFailure(failure.toString(), null);
@@ -115,19 +120,7 @@ final class ScheduledRun {
     }
 
     private boolean isOwn(long backup) {
-        if (backup == newest.id()) {
-            return true;
-        }
-        requireRunning();
-        return cancellation.call(env, () -> sql.knowsBackup(backup));
-    }
-
-    /// Its error is not one after which a job repeats a call.
-    private void requireRunning() {
-        if (cancellation.isCancelled()) {
-            throw new QuorateException(
-                    ErrorCode.OBJECT_IN_USE, "the node is stopping, or another one has taken over");
-        }
+        return backup == newest.id() || node.knowsBackup(backup);
     }
 
     private void logFailure(String reason, @Nullable String hint) {
@@ -143,27 +136,5 @@ final class ScheduledRun {
         } else {
             log.info("scheduled backup: {}", line);
         }
-    }
-
-    /// Calls this node directly, without a login or a connection slot.
-    private final class OwnNode implements Gateways, Gateways.Connection {
-        @Override
-        public int count() {
-            return 1;
-        }
-
-        @Override
-        public Gateways.Connection connect(int index) {
-            return this;
-        }
-
-        @Override
-        public ByteSlice call(ByteSlice request) {
-            requireRunning();
-            return cancellation.call(env, () -> BackupWire.serve(sql.backupService(), request));
-        }
-
-        @Override
-        public void close() {}
     }
 }

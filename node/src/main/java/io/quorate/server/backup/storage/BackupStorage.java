@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Folders of immutable files. Every call sees the effects of all calls that have returned, also in other processes.
 /// Thread-safe. Neither `toString`, which names the location, nor any error contains a credential.
@@ -14,7 +15,7 @@ public interface BackupStorage extends Closeable {
     /// The path or URL of a folder, for messages.
     String pathOf(Folder folder);
 
-    /// Whether reading a file downloads it.
+    /// Whether the files are on a server, which other machines may reach too.
     boolean isRemote();
 
     /// Keeps other writers out, if the storage has locks. Writers must not rely on that.
@@ -26,6 +27,13 @@ public interface BackupStorage extends Closeable {
     /// The size of each file, by its name.
     Map<String, Long> sizes(Folder folder) throws IOException;
 
+    /// As [#sizes(Folder)], for the names with a prefix.
+    default Map<String, Long> sizes(Folder folder, String prefix) throws IOException {
+        Map<String, Long> sizes = new TreeMap<>(sizes(folder));
+        sizes.keySet().removeIf(name -> !name.startsWith(prefix));
+        return sizes;
+    }
+
     /// Throws [java.nio.file.NoSuchFileException] if the file is missing.
     byte[] read(Folder folder, String file) throws IOException;
 
@@ -35,7 +43,7 @@ public interface BackupStorage extends Closeable {
     /// Begins a folder after the existing ones, into which only the backup with this id writes.
     Folder create(boolean isFull, long id) throws IOException;
 
-    /// Stores a new file of an unfinished folder.
+    /// Stores a new file of an unfinished folder. A remote storage replaces an existing one atomically.
     void write(Folder folder, String file, ByteSlice bytes) throws IOException;
 
     /// Stores the manifest and makes the folder durable and finished, atomically. It may be finished after a failure too.

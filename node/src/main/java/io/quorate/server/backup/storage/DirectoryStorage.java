@@ -73,10 +73,18 @@ public final class DirectoryStorage implements BackupStorage {
 
     @Override
     public Map<String, Long> sizes(Folder folder) throws IOException {
+        return sizes(folder, "");
+    }
+
+    @Override
+    public Map<String, Long> sizes(Folder folder, String prefix) throws IOException {
         Map<String, Long> sizes = new TreeMap<>();
-        for (Path file : children(path(folder))) {
-            if (Files.exists(file)) {
-                sizes.put(String.valueOf(file.getFileName()), Files.size(file));
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path(folder))) {
+            for (Path file : files) {
+                String name = String.valueOf(file.getFileName());
+                if (name.startsWith(prefix) && Files.exists(file)) {
+                    sizes.put(name, Files.size(file));
+                }
             }
         }
         return sizes;
@@ -153,8 +161,10 @@ public final class DirectoryStorage implements BackupStorage {
             disk.syncDirectory("");
         }
         Path path = root.resolve(name);
-        for (Path file : children(path)) {
-            Files.delete(file);
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
         }
         Files.delete(path);
     }

@@ -20,7 +20,7 @@ public record Folder(String name, int number, boolean isFinished) implements Com
             Comparator.comparingInt(Folder::number).thenComparing(Folder::name);
 
     /// Null if no backup has such a name.
-    static @Nullable Folder named(String name) {
+    public static @Nullable Folder named(String name) {
         Matcher parts = NAME.matcher(name);
         return parts.matches()
                 ? new Folder(name, Integer.parseInt(parts.group(1)), parts.group(2) == null)

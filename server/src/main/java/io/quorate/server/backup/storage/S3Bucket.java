@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,6 +34,7 @@ import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -200,6 +202,18 @@ final class S3Bucket implements AutoCloseable {
                         bytes.length,
                         "application/octet-stream");
         call("write", key, () -> client.putObject(request, body));
+    }
+
+    /// Deletes the objects whose keys start with `prefix`, one page of the listing at a time.
+    void deleteAll(String prefix) throws IOException {
+        Iterator<ListObjectsV2Response> pages =
+                client.listObjectsV2Paginator(listing(prefix).build()).iterator();
+        while (pages.hasNext()) {
+            delete(
+                    call("list", prefix, pages::next).contents().stream()
+                            .map(object -> object.key().substring(address.prefix().length()))
+                            .toList());
+        }
     }
 
     /// A missing object is no error.

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Backups in an S3 bucket, which has neither locks nor renames. A folder's name ends with its backup's id, so no two
@@ -72,7 +73,14 @@ public final class S3Storage implements BackupStorage {
 
     @Override
     public Map<String, Long> sizes(Folder folder) throws IOException {
-        return bucket.sizes(key(folder, ""));
+        return sizes(folder, "");
+    }
+
+    @Override
+    public Map<String, Long> sizes(Folder folder, String prefix) throws IOException {
+        Map<String, Long> sizes = new TreeMap<>();
+        bucket.sizes(key(folder, prefix)).forEach((rest, size) -> sizes.put(prefix + rest, size));
+        return sizes;
     }
 
     @Override
@@ -105,7 +113,7 @@ public final class S3Storage implements BackupStorage {
     public void delete(Folder folder) throws IOException {
         finished.remove(folder.name());
         bucket.delete(List.of(key(folder, MANIFEST)));
-        bucket.delete(sizes(folder).keySet().stream().map(file -> key(folder, file)).toList());
+        bucket.deleteAll(key(folder, ""));
     }
 
     @Override

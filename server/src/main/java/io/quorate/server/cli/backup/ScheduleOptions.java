@@ -37,15 +37,35 @@ public final class ScheduleOptions {
                     "delete the backups that no restore to a time within this period needs (default: delete none)")
     private @Nullable String retain;
 
+    @Option(
+            names = "--backup-storage",
+            paramLabel = "LOCATION",
+            description =
+                    "an s3://BUCKET/PREFIX besides --backup-to that this node reads and writes for backups and restores")
+    private @Nullable String storage;
+
     @Mixin private LocationOptions location = new LocationOptions();
 
     private @Nullable BackupSchedule schedule;
+    private String storageName = "";
 
     /// Checks the options and reads the keys and credentials, before anything is changed.
     public void load() throws IOException {
+        if (storage != null) {
+            try (BackupLocation opened = location.open(storage)) {
+                if (!opened.storage().isRemote()) {
+                    throw new IllegalArgumentException(
+                            "--backup-storage is a location like s3://BUCKET/PREFIX");
+                }
+                storageName = opened.storage().toString();
+            }
+        }
         String to = target;
         if (to == null) {
-            if (every != null || fullEvery != null || retain != null || location.isGiven()) {
+            if (every != null
+                    || fullEvery != null
+                    || retain != null
+                    || (location.isGiven() && storage == null)) {
                 throw new IllegalArgumentException(
                         "the --backup and --s3 options need --backup-to");
             }
@@ -72,6 +92,10 @@ public final class ScheduleOptions {
     }
 
     public void start(QuorateNode node) {
+        String url = storage;
+        if (url != null) {
+            node.allowBackupStorage(storageName, () -> location.open(url));
+        }
         if (schedule != null) {
             node.scheduleBackups(schedule);
         }

@@ -11,7 +11,7 @@ import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a node does for `quorate backup` and `quorate restore`. It keeps no state between calls, and every call may be
+/// What a node does for `quorate backup` and `quorate restore`. Every call may be
 /// repeated on any node. [BackupWire] carries the calls over a client connection.
 public interface BackupService {
     /// The catalog's keys. All other ranges of a backup are the keys of one index.
@@ -56,6 +56,12 @@ public interface BackupService {
     default ByteSlice restorePart(ByteSlice call) {
         throw new QuorateException(
                 ErrorCode.FEATURE_NOT_SUPPORTED, "this service restores only whole clusters");
+    }
+
+    /// Carries one encoded call that runs a backup or restore as a job, and returns its reply. A release without jobs
+    /// answers with PROTOCOL_VIOLATION.
+    default ByteSlice controlJob(ByteSlice call) {
+        throw new QuorateException(ErrorCode.PROTOCOL_VIOLATION, "this service runs no jobs");
     }
 
     /// A timestamp that a backup covers.

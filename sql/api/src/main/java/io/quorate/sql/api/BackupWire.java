@@ -68,6 +68,9 @@ public final class BackupWire implements BackupService {
     @Tag(32)
     record RestorePart(ByteSlice part) implements Call {}
 
+    @Tag(33)
+    record ControlJob(ByteSlice control) implements Call {}
+
     private final UnaryOperator<ByteSlice> transport;
 
     /// @param transport takes a request to [#serve] and returns its reply
@@ -101,6 +104,7 @@ public final class BackupWire implements BackupService {
                     service.finishRestore(point, catalog);
             case ClockHistory() -> BYTES.write(service.clockHistory(), reply);
             case RestorePart(ByteSlice part) -> BYTES.write(service.restorePart(part), reply);
+            case ControlJob(ByteSlice control) -> BYTES.write(service.controlJob(control), reply);
         }
         return reply.intoSlice();
     }
@@ -161,6 +165,11 @@ public final class BackupWire implements BackupService {
     @Override
     public ByteSlice restorePart(ByteSlice call) {
         return BYTES.read(call(new RestorePart(call)));
+    }
+
+    @Override
+    public ByteSlice controlJob(ByteSlice call) {
+        return BYTES.read(call(new ControlJob(call)));
     }
 
     private ByteReader call(Call call) {

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.VersionPage;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.sql.api.BackupService;
@@ -30,6 +31,9 @@ record BackupPlanner(
         NodeTransactions transactions, CatalogStore store, ClusterMeta meta, RegionClient regions) {
     private static final int PAGE_BYTES = 256 << 10;
 
+    /// Asking more regions one by one would outlast the call. Outdated boundaries only make some tasks remote.
+    private static final int ASKED_REGIONS_MAX = 20_000;
+
     /// See [BackupService#begin].
     BackupService.Plan begin(long backup, BackupService.@Nullable Point parent, long holdMillis) {
         // The open transaction keeps the snapshot until the hold is stored.
@@ -54,13 +58,13 @@ record BackupPlanner(
                         });
         List<BackupService.Span> spans =
                 spans(parent == null ? at : parent.at(), at, parent == null);
-        List<ByteSlice> boundaries =
-                regions.describe(KeyRange.ALL).stream()
-                        .map(each -> each.region().range().start())
-                        .distinct()
-                        .sorted()
-                        .toList();
-        return new BackupService.Plan(at, meta.allocateIds(1), spans, boundaries);
+        return new BackupService.Plan(at, meta.allocateIds(1), spans, boundaries());
+    }
+
+    List<ByteSlice> boundaries() {
+        List<RegionLocation> known = regions.locationsOf(KeyRange.ALL);
+        return (known.size() > ASKED_REGIONS_MAX ? known : regions.askLeadersOf(KeyRange.ALL))
+                .stream().map(each -> each.region().range().start()).distinct().sorted().toList();
     }
 
     /// An index that appears after `since` is new, since a bulk load writes its rows long before the catalog names them.

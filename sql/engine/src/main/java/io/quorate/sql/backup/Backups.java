@@ -3,6 +3,7 @@ package io.quorate.sql.backup;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Priority;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
@@ -16,6 +17,8 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.internal.PartialRestoreWire;
+import io.quorate.sql.internal.backup.JobControl;
+import io.quorate.sql.internal.backup.JobControlWire;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -38,6 +41,10 @@ public final class Backups implements BackupService {
     private final BackupPlanner planner;
     private final Restores restores;
     private final PartialRestores partialRestores;
+    private final DrivenJobs jobs;
+
+    /// The owner of the jobs that its calls start; 0 for the cluster.
+    private final long role;
 
     public Backups(
             Env env,
@@ -47,7 +54,10 @@ public final class Backups implements BackupService {
             CatalogStore store,
             ClusterSessions sessions,
             RegionClient regions,
-            SchemaSessions schemaSessions) {
+            SchemaSessions schemaSessions,
+            DrivenJobs jobs) {
+        this.jobs = jobs;
+        role = 0;
         this.env = env;
         this.transactions = transactions;
         this.own = new OwnTransactions(transactions);
@@ -58,6 +68,25 @@ public final class Backups implements BackupService {
         restores = new Restores(env, transactions, oracle, meta, store, sessions, regions);
         partialRestores =
                 new PartialRestores(env, own, meta, store, schemaSessions, restores, regions);
+    }
+
+    private Backups(Backups node, long role) {
+        env = node.env;
+        transactions = node.transactions;
+        own = node.own;
+        oracle = node.oracle;
+        regions = node.regions;
+        clock = node.clock;
+        planner = node.planner;
+        restores = node.restores;
+        partialRestores = node.partialRestores;
+        jobs = node.jobs;
+        this.role = role;
+    }
+
+    /// The service for the connections of a role.
+    public BackupService forRole(long oid) {
+        return new Backups(this, oid);
     }
 
     @Override
@@ -81,7 +110,7 @@ public final class Backups implements BackupService {
                     ErrorCode.PROTOCOL_VIOLATION,
                     "a backup reads a range of keys at a past timestamp");
         }
-        return transactions.export(query);
+        return Priority.BULK.call(() -> transactions.export(query));
     }
 
     @Override
@@ -143,6 +172,33 @@ public final class Backups implements BackupService {
     @Override
     public void finishRestore(Point point, VersionPage catalog) {
         restores.finish(point, catalog);
+    }
+
+    @Override
+    public ByteSlice controlJob(ByteSlice call) {
+        return JobControlWire.serve(new Control(), call);
+    }
+
+    private final class Control implements JobControl {
+        @Override
+        public JobControl.Status exchange(JobControl.Update update) {
+            return jobs.exchange(update, role);
+        }
+
+        @Override
+        public void end(long driver, @Nullable String error) {
+            jobs.end(driver, error);
+        }
+
+        @Override
+        public List<ByteSlice> boundaries() {
+            return planner.boundaries();
+        }
+
+        @Override
+        public Restored advanceRestore(Point point, Restored restored) {
+            return restores.advance(point, restored);
+        }
     }
 
     /// Whether the backup's [Hold] is still recorded.

@@ -3,6 +3,7 @@ package io.quorate.sql.backup;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Priority;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -21,6 +22,10 @@ record Ingester(Env env, RegionClient regions) {
 
     /// See [RegionRequest.Ingest] for the timestamps.
     void ingest(VersionPage page, Timestamp start, Timestamp sent) {
+        Priority.BULK.run(() -> send(page, start, sent));
+    }
+
+    private void send(VersionPage page, Timestamp start, Timestamp sent) {
         long deadline = env.clock().nanos() + TIMEOUT_NANOS;
         VersionPage rest = page;
         while (!rest.isEmpty()) {

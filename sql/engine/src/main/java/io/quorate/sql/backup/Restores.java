@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.event.Events;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.VersionPage;
@@ -17,6 +18,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.CatalogVersions;
+import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
@@ -93,6 +95,14 @@ final class Restores {
     void ingest(BackupService.Point point, VersionPage rows) {
         own.run(transaction ->
                 ingester.ingest(rows, loading(transaction, point).start(), transaction.start()));
+    }
+
+    /// See [JobControl#advanceRestore].
+    JobControl.Restored advance(BackupService.Point point, JobControl.Restored restored) {
+        ClusterFeature.JOBS.require(env, "a resumable restore");
+        return own.call(transaction ->
+                new RestoreProgress(loading(transaction, point).start(), restored)
+                        .advance(transaction));
     }
 
     void finish(BackupService.Point point, VersionPage catalog) {

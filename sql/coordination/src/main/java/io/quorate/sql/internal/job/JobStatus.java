@@ -37,7 +37,7 @@ public record JobStatus(
         return numberOf(id);
     }
 
-    static long numberOf(long id) {
+    public static long numberOf(long id) {
         return 10_000_000 + id % 90_000_000;
     }
 

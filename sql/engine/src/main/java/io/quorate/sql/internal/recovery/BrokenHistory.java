@@ -11,8 +11,8 @@ import java.util.function.Function;
 
 /// Ends what relies on an unbroken history: backups and consumers may have transactions that a recovered cluster lacks.
 public final class BrokenHistory {
-    /// The holds by which the cluster knows its backups, restores of a database or table, and schedules.
-    private static final List<String> FORGOTTEN = List.of("bh", "bi", "bs");
+    /// The holds by which the cluster knows its backups, restores of a database or table, the progress of a restore, and schedules.
+    private static final List<String> FORGOTTEN = List.of("bh", "bi", "bp", "bs");
 
     private BrokenHistory() {}
 

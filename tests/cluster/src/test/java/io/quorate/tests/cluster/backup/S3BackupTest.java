@@ -266,7 +266,38 @@ final class S3BackupTest {
         assertThat(command("restore", "--check")).containsPattern("000001-full-\\w+ is intact");
         assertThat(Files.readString(directory.resolve("log")))
                 .contains("is complete", "node stopped")
+                .containsPattern("the nodes ran (\\d+) of \\1 tasks")
                 .doesNotContain(KEY, SeaweedServer.KEY_ID, SeaweedServer.SECRET, "ERROR");
+    }
+
+    @Test
+    void nodesThatHaveTheLocationWriteAndReadForTheCommands() throws Exception {
+        int port = FreePorts.take(1).getFirst();
+        String url = "jdbc:postgresql://127.0.0.1:" + port + "/quorate?user=quorate";
+        Process node =
+                launch(
+                        arguments(
+                                "start",
+                                "--nodes=1",
+                                "--no-http",
+                                "--pg-port=" + port,
+                                "--data",
+                                file("data"),
+                                "--backup-storage",
+                                location()));
+        try {
+            Await.until("the node is up", () -> !Sql.longs(url, "SELECT 1").isEmpty());
+            Sql.execute(url, FILL);
+            List<Long> digest = Sql.longs(url, DIGEST);
+            String distributed = "the nodes ran (\\d+) of \\1 tasks";
+            assertThat(command("backup", "--url", url)).containsPattern(distributed);
+            Sql.execute(url, "DROP TABLE t");
+            assertThat(command("restore", "--database=quorate", "--table=t", "--url", url))
+                    .containsPattern(distributed);
+            assertThat(Sql.longs(url, DIGEST)).isEqualTo(digest);
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
     }
 
     private static List<Long> metric(String url, String name) throws SQLException {

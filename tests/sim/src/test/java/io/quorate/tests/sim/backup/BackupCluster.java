@@ -9,11 +9,14 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.region.SplitConfig;
 import io.quorate.server.backup.BackupJob;
+import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.Gateways;
 import io.quorate.server.backup.JobContext;
+import io.quorate.server.backup.NodeTasks;
 import io.quorate.server.backup.RestoreJob;
 import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
@@ -39,6 +42,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -73,7 +77,18 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     /// Runs before each call of a backup or restore.
     Runnable beforeCall = () -> {};
 
-    private record Life(Cluster.Node node, Env machine, QuorateSql engine) {}
+    /// Stands for the backup command among the nodes' indexes.
+    static final int COMMAND = -1;
+
+    /// Gives each node and the command their access to a bucket; null for backups in a directory.
+    @Nullable IntFunction<BackupLocation> bucket;
+
+    /// What the commands have printed.
+    final List<String> output = new ArrayList<>();
+
+    final HeapBudget heap = HeapBudget.ofThisProcess();
+
+    private record Life(Cluster.Node node, Env machine, QuorateSql engine, NodeTasks tasks) {}
 
     /// @param day by which its clocks are ahead
     public BackupCluster(long seed, int day) {
@@ -108,11 +123,15 @@ public final class BackupCluster implements Gateways, AutoCloseable {
                         node.router(),
                         1,
                         4);
+        NodeTasks tasks = new NodeTasks(node.env(), engine, heap);
+        tasks.allow(
+                UnlockedStorage.NAME, () -> bucket.apply(Cluster.NODES.indexOf(node.env().node())));
         engine.start();
         node.transactions()
                 .collectGarbage(node.tso().meta()::currentNodes, GARBAGE, engine.graveyard());
         lives.put(
-                node.env().node(), new Life(node, world.machine(node.env().node()).env(), engine));
+                node.env().node(),
+                new Life(node, world.machine(node.env().node()).env(), engine, tasks));
     }
 
     /// Runs the world until a client's work is done. All methods below block such a client.
@@ -122,7 +141,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
 
     public Timestamp backup(Path directory, boolean isIncremental, Duration keepHistory) {
         try {
-            return new BackupJob(context(), directory, random.nextLong())
+            return new BackupJob(context(), location(directory), random.nextLong())
                     .run(isIncremental, keepHistory);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
@@ -131,7 +150,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
 
     boolean restore(Path directory, @Nullable Timestamp at) {
         try {
-            new RestoreJob(context(), directory).run(at);
+            new RestoreJob(context(), location(directory)).run(at);
             return true;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
@@ -140,7 +159,8 @@ public final class BackupCluster implements Gateways, AutoCloseable {
 
     void restorePart(Path directory, @Nullable Timestamp at, PartialRestore.Selection selection) {
         try {
-            new RestoreJob(context(), directory).runPart(at, selection, random.nextLong());
+            new RestoreJob(context(), location(directory))
+                    .runPart(at, selection, random.nextLong());
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -149,7 +169,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     /// As `--time` does.
     public void restoreTo(Path directory, Instant time) {
         try {
-            restore(directory, new RestoreJob(context(), directory).timestampOf(time));
+            restore(directory, new RestoreJob(context(), location(directory)).timestampOf(time));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -162,7 +182,8 @@ public final class BackupCluster implements Gateways, AutoCloseable {
                         new BackupScheduler(
                                 life.node().env(),
                                 life.node().transactions(),
-                                life.engine(),
+                                life.engine().jobs(),
+                                life.tasks(),
                                 schedule));
     }
 
@@ -284,7 +305,11 @@ public final class BackupCluster implements Gateways, AutoCloseable {
                 1 + random.nextInt(4),
                 (int) random.between(50, 2_000),
                 random.between(2_000, 20_000),
-                _ -> {});
+                output::add);
+    }
+
+    private BackupLocation location(Path directory) {
+        return bucket == null ? BackupLocation.of(directory) : bucket.apply(COMMAND);
     }
 
     /// Fails as a connection does if the node dies or stays silent.

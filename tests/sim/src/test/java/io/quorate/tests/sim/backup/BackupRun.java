@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.server.backup.BackupLocation;
+import io.quorate.server.backup.encryption.BackupKeys;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.Faults;
@@ -53,6 +55,13 @@ final class BackupRun {
         BackupRun run;
         try (BackupCluster source = new BackupCluster(seed, 0)) {
             run = new BackupRun(source, directory);
+            if (seed % 2 == 1) {
+                source.bucket =
+                        _ ->
+                                new BackupLocation(
+                                        new UnlockedStorage(directory, (_, _) -> {}),
+                                        BackupKeys.NONE);
+            }
             source.client(run::record);
         }
         for (int restore = 0; restore < RESTORES; restore++) {
@@ -223,6 +232,7 @@ INSERT INTO ledger (name, payer, payee) VALUES ('%s', %1$d, %2$d); COMMIT\
                                                         backups.getLast().value())
                                                 & ~1L);
         try (BackupCluster target = new BackupCluster(random.nextLong(), 1)) {
+            target.bucket = source.bucket;
             target.client(() -> {
                 if (random.chance(0.5)) {
                     startFaults(target, Duration.ofSeconds(5));

@@ -33,7 +33,8 @@ final class MaintenanceCostTest {
     @TempDir Path directory;
     private long reads;
 
-    private record Work(long backup, long collection) {}
+    /// @param unchanged a backup without changes, after a split and a restart
+    private record Work(long backup, long collection, long unchanged) {}
 
     @Test
     void theSameChangesCostAtMostTwiceAsMuchInATableTenTimesAsLarge() {
@@ -42,6 +43,7 @@ final class MaintenanceCostTest {
 
         assertThat(large.backup()).isBetween((long) CHANGES, 2 * small.backup());
         assertThat(large.collection()).isBetween((long) CHANGES, 2 * small.collection());
+        assertThat(large.unchanged()).isLessThan(Math.min(2_000, 2 * small.unchanged()));
     }
 
     /// The table's region has a neighbour and is soon idle, so that its size is checked for a merge.
@@ -77,7 +79,16 @@ final class MaintenanceCostTest {
                 cluster.sql(update);
                 reads = 0;
                 cluster.backup(location, true, Duration.ofHours(1));
-                return new Work(reads, collection);
+                long backup = reads;
+
+                cluster.sql("ALTER TABLE t SPLIT AT (500)");
+                Cluster.NODES.forEach(node -> cluster.world.machine(node).kill());
+                Cluster.NODES.forEach(node -> cluster.world.machine(node).restart());
+
+                cluster.sleep(Duration.ofSeconds(10));
+                reads = 0;
+                cluster.backup(location, true, Duration.ofHours(1));
+                return new Work(backup, collection, reads);
             });
         }
     }

@@ -7,7 +7,6 @@ import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.encryption.BackupKeys;
 import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
-import io.quorate.server.backup.storage.DirectoryStorage;
 import io.quorate.server.backup.storage.Folder;
 import io.quorate.sim.SimMachine;
 import io.quorate.tests.sim.Cluster;
@@ -112,7 +111,7 @@ final class ScheduleSimTest {
     void anotherNodeTakesOverFromOneThatDiesOrPausesInABackup() {
         for (int seed = 0; seed < 4; seed++) {
             boolean dies = seed % 2 == 0;
-            names().forEach(this::move);
+            folders().forEach(folder -> move(folder.name()));
             with(
                     new BackupCluster(seed, 0),
                     source -> {
@@ -152,7 +151,7 @@ final class ScheduleSimTest {
                             await(source, () -> source.counted(FAILURES) > 0);
                         }
                         stop(source);
-                        assertThat(names()).noneMatch(name -> name.endsWith(".partial"));
+                        assertThat(folders()).allMatch(Folder::isFinished);
                     });
             with(
                     new BackupCluster(seed, 1),
@@ -180,8 +179,10 @@ final class ScheduleSimTest {
         for (int index = 0; index < cluster.count(); index++) {
             int node = index;
             UnlockedStorage.Fault fault =
-                    () -> {
-                        beforeWriteOfNode.accept(node);
+                    (_, isWrite) -> {
+                        if (isWrite) {
+                            beforeWriteOfNode.accept(node);
+                        }
                         if (isStorageDown) {
                             throw new IOException("the storage is down");
                         }
@@ -190,7 +191,7 @@ final class ScheduleSimTest {
                     cluster.schedule(
                             node,
                             new BackupSchedule(
-                                    "test",
+                                    UnlockedStorage.NAME,
                                     () ->
                                             new BackupLocation(
                                                     new UnlockedStorage(directory, fault),
@@ -216,8 +217,14 @@ final class ScheduleSimTest {
     }
 
     private List<String> names() {
+        return folders().stream()
+                .map(folder -> folder.name().replaceFirst("-[0-9a-f]{16}", ""))
+                .toList();
+    }
+
+    private List<Folder> folders() {
         try {
-            return new DirectoryStorage(directory).folders().stream().map(Folder::name).toList();
+            return new UnlockedStorage(directory, (_, _) -> {}).folders();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -1,27 +1,39 @@
 package io.quorate.tests.sim.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.server.backup.storage.BackupStorage;
 import io.quorate.server.backup.storage.DirectoryStorage;
 import io.quorate.server.backup.storage.Folder;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// A directory without a lock, like a bucket, in which a test decides what happens before each write.
+/// A directory without locks and renames, like a bucket, in which a test decides what happens before each access to a file.
 final class UnlockedStorage implements BackupStorage {
+    static final String NAME = "bucket";
+
+    private final Path root;
     private final DirectoryStorage directory;
-    private final Fault beforeWrite;
+    private final Fault fault;
 
     interface Fault {
-        void strike() throws IOException;
+        void strike(String file, boolean isWrite) throws IOException;
     }
 
-    UnlockedStorage(Path root, Fault beforeWrite) {
+    UnlockedStorage(Path root, Fault fault) {
+        this.root = root;
         directory = new DirectoryStorage(root);
-        this.beforeWrite = beforeWrite;
+        this.fault = fault;
+    }
+
+    @Override
+    public String toString() {
+        return NAME;
     }
 
     @Override
@@ -41,7 +53,14 @@ final class UnlockedStorage implements BackupStorage {
 
     @Override
     public List<Folder> folders() throws IOException {
-        return directory.folders();
+        Files.createDirectories(root);
+        return directory.folders().stream()
+                .map(each ->
+                        new Folder(
+                                each.name(),
+                                each.number(),
+                                Files.exists(root.resolve(each.name(), MANIFEST))))
+                .toList();
     }
 
     @Override
@@ -56,29 +75,40 @@ final class UnlockedStorage implements BackupStorage {
 
     @Override
     public byte[] read(Folder folder, String file, long offset, int length) throws IOException {
+        fault.strike(file, false);
         return directory.read(folder, file, offset, length);
     }
 
     @Override
     public Folder create(boolean isFull, long id) throws IOException {
-        return directory.create(isFull, id);
+        int number = folders().isEmpty() ? 1 : folders().getLast().number() + 1;
+        return new Folder(
+                "%06d-%s-%016x".formatted(number, isFull ? "full" : "incremental", id),
+                number,
+                false);
     }
 
     @Override
     public void write(Folder folder, String file, ByteSlice bytes) throws IOException {
-        beforeWrite.strike();
-        directory.write(folder, file, bytes);
+        fault.strike(file, true);
+        Path path = Files.createDirectories(root.resolve(folder.name())).resolve(file);
+        if (file.endsWith(".data")) {
+            assertThat(path).as("a name, and so a key, is used once").doesNotExist();
+        }
+        Files.write(path, bytes.toByteArray());
     }
 
     @Override
     public Folder finish(Folder folder, ByteSlice manifest) throws IOException {
-        beforeWrite.strike();
-        return directory.finish(folder, manifest);
+        write(folder, MANIFEST, manifest);
+        return new Folder(folder.name(), folder.number(), true);
     }
 
     @Override
     public void delete(Folder folder) throws IOException {
-        directory.delete(folder);
+        if (Files.exists(root.resolve(folder.name()))) {
+            directory.delete(folder);
+        }
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.quorate.server.backup;
+package io.quorate.server.backup.format;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
@@ -8,30 +8,24 @@ import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The values that the keys of a range had at one timestamp, in key order, merged from the blocks of a chain. Holds one
 /// page and one read of each backup at most.
-final class MergedRows {
+public final class MergedRows {
     private final PriorityQueue<Source> sources = new PriorityQueue<>();
     private @Nullable ByteSlice key;
     private ByteSlice value = ByteSlice.EMPTY;
 
-    /// @param wanted chooses among the blocks
-    MergedRows(BackupDirectory.Chain chain, KeyRange range, Predicate<Manifest.Block> wanted)
-            throws IOException {
-        for (StoredBackup backup : chain.backups()) {
-            List<Manifest.Block> blocks =
-                    backup.manifest().blocks().stream()
-                            .filter(block -> block.meets(range) && wanted.test(block))
-                            .toList();
-            advance(new Source(backup, new PageReader(backup, blocks), range, chain.at()));
+    /// @param chain the pages of each backup, the oldest backup first
+    public MergedRows(List<PageReader> chain, KeyRange range, Timestamp at) throws IOException {
+        for (int position = 0; position < chain.size(); position++) {
+            advance(new Source(position, chain.get(position), range, at));
         }
     }
 
     /// False at the end.
-    boolean next() throws IOException {
+    public boolean next() throws IOException {
         for (Source source = sources.poll(); source != null; source = sources.poll()) {
             ByteSlice found = source.cursor.key();
             ByteSlice newest = found.equals(key) ? null : source.cursor.value();
@@ -45,11 +39,11 @@ final class MergedRows {
         return false;
     }
 
-    ByteSlice key() {
+    public ByteSlice key() {
         return Check.present(key, "a row was found");
     }
 
-    ByteSlice value() {
+    public ByteSlice value() {
         return value;
     }
 
@@ -61,14 +55,14 @@ final class MergedRows {
 
     /// The versions of one backup up to the timestamp. Sources sort by key, and the newer backup first.
     private static final class Source implements Comparable<Source> {
-        private final StoredBackup backup;
+        private final int position;
         private final PageReader pages;
         private final KeyRange range;
         private final Timestamp at;
         private VersionPage.Cursor cursor = VersionPage.EMPTY.cursor();
 
-        Source(StoredBackup backup, PageReader pages, KeyRange range, Timestamp at) {
-            this.backup = backup;
+        Source(int position, PageReader pages, KeyRange range, Timestamp at) {
+            this.position = position;
             this.pages = pages;
             this.range = range;
             this.at = at;
@@ -92,9 +86,7 @@ final class MergedRows {
         @Override
         public int compareTo(Source other) {
             int byKey = cursor.key().compareTo(other.cursor.key());
-            return byKey != 0
-                    ? byKey
-                    : other.backup.manifest().at().compareTo(backup.manifest().at());
+            return byKey != 0 ? byKey : Integer.compare(other.position, position);
         }
     }
 }

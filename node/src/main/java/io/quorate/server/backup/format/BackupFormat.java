@@ -1,0 +1,12 @@
+package io.quorate.server.backup.format;
+
+/// How a backup's blocks are listed, compressed and encrypted.
+public enum BackupFormat {
+    /// Manifest versions 1 and 2, written before cluster version 4. The manifest lists every page. One process numbers the
+    /// files, which share one key, and compresses with zlib.
+    FLAT,
+
+    /// Manifest version 3. The manifest lists the roots of an index. Any node may write a file, which has a random name and a
+    /// key of its own, and is compressed with Zstandard.
+    INDEXED
+}

@@ -1,0 +1,39 @@
+package io.quorate.server.backup.format;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Builds a backup's index from the bottom up. It holds fewer than `fanout` blocks of each level, and stores the others.
+/// A flat backup has no index, so all its blocks stay roots.
+public final class IndexWriter {
+    private final BackupFiles backup;
+    private final int fanout;
+
+    /// In key order, which is also by descending level.
+    private final List<Block> roots;
+
+    /// @param roots those of an earlier writer, to continue after them
+    public IndexWriter(BackupFiles backup, int fanout, List<Block> roots) {
+        this.backup = backup;
+        this.fanout = fanout;
+        this.roots = new ArrayList<>(roots);
+    }
+
+    /// @param block follows all earlier ones in key order
+    public void add(Block block) throws IOException {
+        roots.add(block);
+        while (backup.format() == BackupFormat.INDEXED
+                && roots.size() >= fanout
+                && roots.get(roots.size() - fanout).level() == roots.getLast().level()) {
+            List<Block> full = roots.subList(roots.size() - fanout, roots.size());
+            Block parent = PageWriter.writeIndex(backup, full);
+            full.clear();
+            roots.add(parent);
+        }
+    }
+
+    public List<Block> roots() {
+        return List.copyOf(roots);
+    }
+}

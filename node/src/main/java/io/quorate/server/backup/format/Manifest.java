@@ -1,0 +1,130 @@
+package io.quorate.server.backup.format;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.Fixed;
+import io.quorate.common.codec.RecordCodec;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The description of one backup, and the roots of its index.
+///
+/// @param parent the id of the backup that an incremental one follows; 0 for a full one
+/// @param since the parent's timestamp; `at` for a full backup
+/// @param nextId above all object ids at `at`
+/// @param blocks in key order
+/// @param clocks null if the cluster recorded none
+public record Manifest(
+        BackupFormat format,
+        @Fixed long id,
+        @Fixed long parent,
+        Timestamp since,
+        Timestamp at,
+        long nextId,
+        List<Block> blocks,
+        @Nullable ClockHistory clocks) {
+    private static final ByteSlice MAGIC = ByteSlice.utf8("QBKM");
+
+    /// By version, from 1.
+    private static final List<Codec<Manifest>> CODECS =
+            List.of(
+                    flat().without("clocks", null),
+                    flat().with("clocks", Codecs.of(ClockHistory.class)),
+                    Codecs.record(Manifest.class).without("format", BackupFormat.INDEXED));
+
+    /// A page as versions 1 and 2 list it.
+    record FlatBlock(
+            int file,
+            long offset,
+            int storedBytes,
+            @Fixed int checksum,
+            int pageBytes,
+            int versions,
+            ByteSlice first,
+            ByteSlice last) {
+        static FlatBlock of(Block page) {
+            int number = Integer.parseInt(page.file().substring(0, page.file().indexOf('.')));
+            return new FlatBlock(
+                    number,
+                    page.offset(),
+                    page.storedBytes(),
+                    page.checksum(),
+                    page.totals().pageBytesMax(),
+                    (int) page.totals().versions(),
+                    page.first(),
+                    page.last());
+        }
+
+        Block block() {
+            return new Block(
+                    DataFile.flatName(file).intern(),
+                    offset,
+                    storedBytes,
+                    checksum,
+                    0,
+                    new Block.Totals(versions, storedBytes, pageBytes, pageBytes),
+                    first,
+                    last);
+        }
+    }
+
+    private static RecordCodec<Manifest> flat() {
+        return Codecs.record(Manifest.class)
+                .without("format", BackupFormat.FLAT)
+                .with(
+                        "blocks",
+                        Codecs.list(
+                                Codecs.mapped(
+                                        Codecs.of(FlatBlock.class),
+                                        FlatBlock::of,
+                                        FlatBlock::block)));
+    }
+
+    public boolean isFull() {
+        return parent == 0;
+    }
+
+    public Block.Totals totals() {
+        return Block.Totals.of(blocks);
+    }
+
+    public Manifest with(List<Block> newBlocks, @Nullable ClockHistory newClocks) {
+        return new Manifest(format, id, parent, since, at, nextId, newBlocks, newClocks);
+    }
+
+    ByteSlice encode() {
+        int version =
+                switch (format) {
+                    case FLAT -> clocks == null ? 1 : 2;
+                    case INDEXED -> 3;
+                };
+        ByteWriter out = new ByteWriter();
+        out.putRaw(MAGIC);
+        out.putByte(version);
+        CODECS.get(version - 1).write(this, out);
+        return out.intoSlice();
+    }
+
+    /// Throws [CorruptBytes] with what is wrong.
+    static Manifest decode(ByteSlice bytes) {
+        if (!bytes.startsWith(MAGIC)) {
+            throw new CorruptBytes("has a wrong header");
+        }
+        ByteReader in = new ByteReader(bytes.slice(MAGIC.length()));
+        int version = in.getByte();
+        if (version < 1 || version > CODECS.size()) {
+            throw new CorruptBytes(
+                    "has version "
+                            + version
+                            + ", and this release reads up to version "
+                            + CODECS.size());
+        }
+        return Codecs.decode(CODECS.get(version - 1), in.getRaw(in.remaining()));
+    }
+}

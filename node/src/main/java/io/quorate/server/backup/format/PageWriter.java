@@ -1,0 +1,117 @@
+package io.quorate.server.backup.format;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.codec.BlockCompression;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codecs;
+import io.quorate.region.api.VersionPage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.Deflater;
+
+/// Collects one [DataFile] in memory and stores it with one request, which can be repeated.
+public final class PageWriter {
+    private final BackupFiles backup;
+    private final DataFile file;
+    private final ByteWriter bytes = new ByteWriter();
+    private final List<Block> pages = new ArrayList<>();
+
+    /// @param number begins the file's name. In a flat backup it is positive and given only once
+    public PageWriter(BackupFiles backup, int number) {
+        this.backup = backup;
+        file = DataFile.create(backup, number);
+        bytes.putRaw(file.header());
+    }
+
+    /// Stores a file with one index block, which lists blocks of one level.
+    static Block writeIndex(BackupFiles backup, List<Block> listed) throws IOException {
+        PageWriter writer = new PageWriter(backup, 0);
+        Block index = writer.addIndex(listed);
+        writer.store();
+        return index;
+    }
+
+    /// @param page not empty
+    public Block add(VersionPage page) {
+        VersionPage.Cursor cursor = page.cursor();
+        Check.that(cursor.next(), "a block has a version");
+        ByteSlice first = cursor.key();
+        int versions = 1;
+        while (cursor.next()) {
+            versions++;
+        }
+        int offset = bytes.length();
+        ByteSlice stored =
+                append(
+                        backup.format() == BackupFormat.FLAT
+                                ? deflate(page.bytes())
+                                : BlockCompression.compress(page.bytes()));
+        int length = page.bytes().length();
+        Block.Totals totals = new Block.Totals(versions, stored.length(), length, length);
+        pages.add(
+                new Block(
+                        file.name(),
+                        offset,
+                        stored.length(),
+                        DataFile.checksum(stored),
+                        0,
+                        totals,
+                        first,
+                        cursor.key()));
+        return pages.getLast();
+    }
+
+    /// Stores the file unless it has no page, and returns its entries for the backup's index.
+    public List<Block> finish() throws IOException {
+        if (pages.isEmpty()) {
+            return List.of();
+        }
+        List<Block> entries =
+                backup.format() == BackupFormat.FLAT ? pages : List.of(addIndex(pages));
+        store();
+        return entries;
+    }
+
+    private Block addIndex(List<Block> listed) {
+        int offset = bytes.length();
+        ByteSlice stored = append(Codecs.encode(Block.LIST, listed));
+        return new Block(
+                file.name(),
+                offset,
+                stored.length(),
+                DataFile.checksum(stored),
+                listed.getFirst().level() + 1,
+                Block.Totals.of(listed),
+                listed.getFirst().first(),
+                listed.getLast().last());
+    }
+
+    private ByteSlice append(ByteSlice content) {
+        ByteSlice stored = file.encrypt(bytes.length(), content);
+        bytes.putRaw(stored);
+        return stored;
+    }
+
+    private void store() throws IOException {
+        backup.storage()
+                .write(
+                        backup.folder(),
+                        file.name(),
+                        ByteSlice.wrap(bytes.backingArray(), 0, bytes.length()));
+    }
+
+    private static ByteSlice deflate(ByteSlice page) {
+        try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
+            deflater.setInput(page.asByteBuffer());
+            deflater.finish();
+            ByteWriter compressed = new ByteWriter();
+            byte[] chunk = new byte[16 << 10];
+            while (!deflater.finished()) {
+                compressed.putRaw(chunk, 0, deflater.deflate(chunk));
+            }
+            return compressed.intoSlice();
+        }
+    }
+}
