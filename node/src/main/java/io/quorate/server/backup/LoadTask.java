@@ -56,19 +56,23 @@ record LoadTask(
         return Codecs.encode(OUTPUT, new Loaded(load(rows, cluster)));
     }
 
-    /// A page also ends where the cluster's keys do not ascend.
+    /// In a partial restore a page also ends with its index: the new prefixes have another order, and no other task may write
+    /// between the keys of a page.
     private long load(MergedRows rows, BackupService cluster) throws IOException {
         VersionPage.Builder page = new VersionPage.Builder();
         long records = 0;
         ByteSlice key = rows.next() ? indexes.moved(rows.key()) : null;
         while (key != null) {
-            ByteSlice last = ByteSlice.EMPTY;
+            ByteSlice prefix =
+                    target.partialRestore() == null
+                            ? ByteSlice.EMPTY
+                            : indexes.movedPrefix(rows.key());
             for (long bytes = 0;
-                    key != null && key.compareTo(last) > 0 && bytes < pageBytes;
+                    key != null && key.startsWith(prefix) && bytes < pageBytes;
                     records++) {
                 page.add(key, Timestamp.ZERO, rows.value());
                 bytes += (long) key.length() + rows.value().length() + Block.VERSION_BYTES;
-                last = key;
+
                 key = rows.next() ? indexes.moved(rows.key()) : null;
             }
             if (target.partialRestore() == null) {

@@ -33,6 +33,10 @@ record RestoredIndexes(NavigableMap<ByteSlice, ByteSlice> prefixes) {
                 : prefix.getValue().concat(key.slice(prefix.getKey().length()));
     }
 
+    ByteSlice movedPrefix(ByteSlice key) {
+        return Check.present(prefixes.floorEntry(key), "a page lies in one index").getValue();
+    }
+
     /// Those that a range or its end may lie in.
     RestoredIndexes around(KeyRange range) {
         ByteSlice first =

@@ -2,26 +2,29 @@ package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.region.api.EngineBatch;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.api.StorageEngine;
+import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.VersionPage;
-import io.quorate.region.format.ShortValue;
-import io.quorate.region.format.VersionKey;
-import io.quorate.region.format.WriteRecord;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Writes the values of a page as committed versions, without locks and without looking for conflicts.
+/// Writes the values of a page as committed versions, without locks and without looking for conflicts. A large page travels
+/// as a file. A repeated one adds only the rows that are missing.
 public final class IngestCommand implements WriteCommand {
     private final RegionRequest.Ingest request;
     private final List<RegionReply.KeyValue> rows = new ArrayList<>();
 
-    public IngestCommand(RegionRequest.Ingest request) {
+    private final @Nullable SstFormat format;
+
+    /// @param format null if the engine has none
+    public IngestCommand(RegionRequest.Ingest request, @Nullable SstFormat format) {
         this.request = request;
         VersionPage.Cursor cursor = request.page().cursor();
         while (cursor.next()) {
@@ -30,6 +33,11 @@ public final class IngestCommand implements WriteCommand {
                             cursor.key(),
                             Check.present(cursor.value(), "only values are ingested")));
         }
+        long bytes =
+                rows.stream()
+                        .mapToLong(row -> (long) row.key().length() + row.value().length())
+                        .sum();
+        this.format = format != null && bytes >= format.bytesMin() ? format : null;
     }
 
     /// Nobody else writes in between, so the two ends are enough to check the region's range.
@@ -41,26 +49,22 @@ public final class IngestCommand implements WriteCommand {
 
     @Override
     public Outcome evaluate(MvccReader reader) {
-        EngineBatch batch = new EngineBatch();
+
         Timestamp start = request.start();
         Timestamp commit = new Timestamp(start.value() + 1);
-        for (RegionReply.KeyValue row : rows) {
-            boolean isShort = ShortValue.fits(row.value());
-            if (!isShort) {
-                batch.put(
-                        StorageEngine.Family.DEFAULT,
-                        VersionKey.encode(row.key(), start),
-                        row.value());
+        KeyRange keys = new KeyRange(rows.getFirst().key(), rows.getLast().key().successor());
+        boolean isFree = !reader.hasRecordsIn(keys);
+        try (LoadedVersions versions =
+                new LoadedVersions(
+                        start, commit, keys, isFree ? format : null, reader.usesSections())) {
+            for (RegionReply.KeyValue row : rows) {
+                Cancellation.step();
+                if (isFree || reader.recordOf(row.key(), start) == null) {
+                    versions.add(row.key(), row.value());
+                }
             }
-            WriteRecord record =
-                    new WriteRecord(
-                            WriteRecord.Kind.PUT, start, false, isShort ? row.value() : null);
-            batch.put(
-                    StorageEngine.Family.WRITE,
-                    VersionKey.encode(row.key(), commit),
-                    record.encode());
+            return versions.with(new RegionReply.Done(null));
         }
-        return new Outcome(batch, List.of(), List.of(), Timestamp.ZERO, new RegionReply.Done(null));
     }
 
     @Override

@@ -2,9 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
-import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.RegionReply;
@@ -12,11 +10,6 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.SstFormat;
-import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.format.ShortValue;
-import io.quorate.region.format.VersionKey;
-import io.quorate.region.format.WriteRecord;
-import io.quorate.region.layout.NewestSection;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
@@ -91,7 +84,13 @@ public final class LoadCommand implements WriteCommand {
         boolean isFree = !request.isShared() && !reader.hasRecordsIn(request.page().range());
         List<KeyValue> refused = new ArrayList<>();
         // A file would overwrite a newest version instead of moving it to the history.
-        try (Versions versions = new Versions(isFree ? format : null, reader.usesSections())) {
+        try (LoadedVersions versions =
+                new LoadedVersions(
+                        request.start(),
+                        commit,
+                        request.page().range(),
+                        isFree ? format : null,
+                        reader.usesSections())) {
             LoadPage.Cursor rows = request.page().cursor();
             while (rows.next()) {
                 Cancellation.step();
@@ -120,89 +119,5 @@ public final class LoadCommand implements WriteCommand {
         return request.isShared()
                 ? value.equals(reader.newestValue(key))
                 : reader.recordOf(key, request.start()) != null;
-    }
-
-    /// Collects the new versions in files, or else in a batch.
-    private final class Versions implements AutoCloseable {
-        private final @Nullable SstFormat format;
-        private final boolean isForSection;
-        private final EngineBatch batch = new EngineBatch();
-        private final ByteWriter entryBuffer = new ByteWriter();
-        private SstFormat.@Nullable Writer values;
-        private SstFormat.@Nullable Writer records;
-        private long bytes;
-
-        /// Index entries mostly have the value of the one before, and so its record.
-        private @Nullable ByteSlice lastValue;
-
-        private ByteSlice lastRecord = ByteSlice.EMPTY;
-
-        Versions(@Nullable SstFormat format, boolean usesSections) {
-            this.format = format;
-            isForSection = format != null && usesSections;
-        }
-
-        void add(ByteSlice key, ByteSlice value) {
-            Timestamp start = request.start();
-            boolean isShort =
-                    isForSection
-                            ? value.length() <= ShortValue.STORED_BYTES_MAX
-                            : ShortValue.fits(value);
-            if (!isShort) {
-                put(Family.DEFAULT, VersionKey.encode(key, start), value);
-            }
-            if (!value.equals(lastValue)) {
-                lastValue = value;
-                WriteRecord record =
-                        new WriteRecord(WriteRecord.Kind.PUT, start, false, isShort ? value : null);
-                lastRecord =
-                        isForSection
-                                ? NewestSection.entry(commit, record, entryBuffer)
-                                : record.encode();
-            }
-            put(
-                    Family.WRITE,
-                    isForSection ? NewestSection.key(key) : VersionKey.encode(key, commit),
-                    lastRecord);
-        }
-
-        private void put(Family family, ByteSlice key, ByteSlice value) {
-            if (format == null) {
-                batch.put(family, key, value);
-                return;
-            }
-            if (family == Family.DEFAULT) {
-                values = values == null ? format.newWriter(family) : values;
-                values.put(key, value);
-            } else {
-                records = records == null ? format.newWriter(family) : records;
-                records.put(key, value);
-            }
-            bytes += (long) key.length() + value.length();
-        }
-
-        Outcome with(RegionReply.Answer reply) {
-            VersionFiles files =
-                    records == null
-                            ? null
-                            : new VersionFiles(
-                                    commit,
-                                    bytes,
-                                    values == null ? ByteSlice.EMPTY : values.finish(),
-                                    records.finish(),
-                                    ByteSlice.EMPTY,
-                                    isForSection ? request.page().range() : null);
-            return new Outcome(batch, files, List.of(), List.of(), Timestamp.ZERO, reply);
-        }
-
-        @Override
-        public void close() {
-            if (values != null) {
-                values.close();
-            }
-            if (records != null) {
-                records.close();
-            }
-        }
     }
 }

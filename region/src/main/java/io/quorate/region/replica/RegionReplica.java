@@ -346,7 +346,11 @@ public final class RegionReplica {
             case RegionRequest.RunProgram run -> open.reads.runProgram(run, deadline);
             case RegionRequest.Export export -> open.reads.export(export, deadline);
             case RegionRequest.Ingest ingest ->
-                    run(open, request, new IngestCommand(ingest), deadline);
+                    run(
+                            open,
+                            request,
+                            new IngestCommand(ingest, context.engine().sstFormat()),
+                            deadline);
             case RegionRequest.Load rows -> open.writes.load(rows, deadline);
             case RegionRequest.ScanLocks scan -> open.reads.scanLocks(scan, deadline);
             case RegionRequest.Validate validate ->

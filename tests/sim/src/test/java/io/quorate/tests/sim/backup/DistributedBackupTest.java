@@ -89,6 +89,8 @@ final class DistributedBackupTest {
                 target -> {
                     target.restore(directory, null);
                     assertThat(readers).contains(0, 1, 2);
+                    assertThat(target.counted("quorate_region_ingested_pages_total"))
+                            .isGreaterThan(5);
                     assertThat(target.output)
                             .anyMatch(line -> line.matches("the nodes ran (\\d+) of \\1 tasks"));
                     assertThat(target.sql(SUM)).containsExactly("600 1200");
