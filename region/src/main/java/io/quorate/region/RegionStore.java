@@ -239,7 +239,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         env.network()
                 .serve(
                         SizeEstimates.SERVICE,
-                        (_, range) -> closed ? -1 : RegionSize.estimate(engine, range));
+                        (_, range) -> closed ? -1 : RegionSize.withLocks(engine, range));
         env.network()
                 .serve(MaintenanceRequest.SERVICE, (_, request) -> maintenance.handle(request));
     }

@@ -10,7 +10,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 
-/// Asks a store for its engine's estimate of a range's bytes. That is cheaper than a region's status, which counts
+/// Asks a store for its engine's estimate of a range's bytes, locks included. That is cheaper than a region's status, which counts
 /// megabytes of a small range. Needs cluster version 4.
 public final class SizeEstimates {
     /// The reply of a closed store is negative.

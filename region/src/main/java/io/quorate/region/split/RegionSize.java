@@ -71,6 +71,12 @@ public final class RegionSize {
                 + engine.estimateBytes(Family.DEFAULT, lower(range), upper(range));
     }
 
+    /// Includes the rows of a large transaction whose locks are not resolved yet.
+    public static long withLocks(StorageEngine engine, KeyRange range) {
+        return estimate(engine, range)
+                + engine.estimateBytes(Family.LOCK, range.start(), range.end());
+    }
+
     /// The size of a range that shares its region with other data, such as a table's. The engine estimates by the average
     /// entry size and compression of all data nearby, which is far off for a small range, so that is counted.
     public static long ofPart(StorageEngine engine, KeyRange range) {

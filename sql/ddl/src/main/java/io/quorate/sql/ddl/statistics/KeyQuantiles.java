@@ -3,28 +3,39 @@ package io.quorate.sql.ddl.statistics;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.txn.api.Transaction;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /// Finds the key below which a given fraction of a range's bytes lies, by bisecting the key space with size estimates.
 /// The result never decreases with the fraction, and runs from the range's start to its end, however bad the estimates.
 final class KeyQuantiles {
-    /// Keys that agree in so many bits beyond the range's bounds are not told apart.
-    private static final int STEPS_MAX = 2_048;
+    private static final int STEPS_MAX = 256;
+
+    /// After so many steps with an empty half, the search goes on from the first and last rows.
+    private static final int EMPTY_STEPS_MAX = 3;
 
     private final KeyRange range;
     private final ToLongFunction<KeyRange> estimator;
-    private final Map<ByteSlice, Long> bytesBelow = new HashMap<>();
+    private final Transaction transaction;
+    private final Map<KeyRange, Long> sizes = new HashMap<>();
+    private final Map<KeyRange, List<ByteSlice>> outerKeys = new HashMap<>();
 
     /// @param range has an end
-    KeyQuantiles(KeyRange range, ToLongFunction<KeyRange> estimator) {
+    KeyQuantiles(KeyRange range, ToLongFunction<KeyRange> estimator, Transaction transaction) {
         this.range = range;
         this.estimator = estimator;
+        this.transaction = transaction;
     }
 
+    /// Each step compares the two halves with each other, because the estimates of different ranges do not add up.
+    ///
     /// @param tolerance a fraction too
     ByteSlice keyAt(double fraction, double tolerance) {
         ByteSlice low = range.start();
@@ -32,30 +43,50 @@ final class KeyQuantiles {
         if (fraction <= 0 || fraction >= 1) {
             return fraction <= 0 ? low : high;
         }
-        long total = bytesBelow(high);
-        double target = fraction * total;
-        long lowBytes = 0;
-        long highBytes = total;
-        for (int step = 0; step < STEPS_MAX && highBytes - lowBytes > tolerance * total; step++) {
+        double from = 0;
+        double to = 1;
+        int emptySteps = 0;
+        for (int step = 0; step < STEPS_MAX && to - from > tolerance; step++) {
+            if (emptySteps >= EMPTY_STEPS_MAX) {
+                List<ByteSlice> outer =
+                        outerKeys.computeIfAbsent(new KeyRange(low, high), this::firstAndLast);
+                if (outer.size() < 2) {
+                    break;
+                }
+                low = outer.getFirst();
+                high = outer.getLast().successor();
+            }
             ByteSlice middle = middle(low, high);
             if (middle.compareTo(low) <= 0 || middle.compareTo(high) >= 0) {
                 break;
             }
-            long bytes = Math.clamp(bytesBelow(middle), lowBytes, highBytes);
-            if (bytes <= target) {
+            long below = sizes.computeIfAbsent(new KeyRange(low, middle), estimator::applyAsLong);
+            long above = sizes.computeIfAbsent(new KeyRange(middle, high), estimator::applyAsLong);
+            emptySteps = below == 0 || above == 0 ? emptySteps + 1 : 0;
+            double cut = from + (to - from) * (below + 1) / (below + above + 2);
+            if (cut <= fraction) {
                 low = middle;
-                lowBytes = bytes;
+                from = cut;
             } else {
                 high = middle;
-                highBytes = bytes;
+                to = cut;
             }
         }
-        return target - lowBytes < highBytes - target ? low : high;
+        return fraction - from < to - fraction ? low : high;
     }
 
-    private long bytesBelow(ByteSlice key) {
-        return bytesBelow.computeIfAbsent(
-                key, _ -> estimator.applyAsLong(new KeyRange(range.start(), key)));
+    /// Fewer than two keys if the part has fewer rows.
+    private List<ByteSlice> firstAndLast(KeyRange part) {
+        List<ByteSlice> keys = new ArrayList<>();
+        for (boolean reverse : List.of(false, true)) {
+            try (Transaction.RowCursor rows = transaction.scan(part, reverse, 1)) {
+                KeyValue row = rows.next();
+                if (row != null && !keys.contains(row.key())) {
+                    keys.add(ByteSlice.wrap(row.key().toByteArray()));
+                }
+            }
+        }
+        return keys;
     }
 
     /// The mean of two keys, taken as fractions in base 256.

@@ -52,7 +52,8 @@ record SampleTask(
         NodeId store =
                 Objects.requireNonNullElse(
                         location.leader(), location.region().replicas().getFirst());
-        KeyQuantiles keys = new KeyQuantiles(range, part -> SizeEstimates.of(env, store, part));
+        KeyQuantiles keys =
+                new KeyQuantiles(range, part -> SizeEstimates.of(env, store, part), transaction);
         List<SampledRows> halves =
                 Stream.generate(() -> new SampledRows(fragment, TableSample.ROWS_MAX, bytesMax))
                         .limit(2)

@@ -2,11 +2,15 @@ package io.quorate.sql.ddl.statistics;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
-import io.quorate.region.api.RegionStatus;
+import io.quorate.region.api.RegionLocation;
+import io.quorate.region.internal.SizeEstimates;
 import io.quorate.sql.exec.coprocessor.FragmentCodec;
 import io.quorate.sql.exec.coprocessor.SampledRows;
 import io.quorate.sql.function.resolve.Functions;
@@ -19,8 +23,8 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a table for ANALYZE: a small one by pushdown, a larger one by a task on each region's leader, and of a very
 /// large one only some windows.
@@ -33,7 +37,7 @@ public final class TableSampler {
     private static final long RESULT_BYTES_MAX = 6 << 20;
 
     /// The bounds of a window are located to this fraction of its size.
-    private static final double TOLERANCE = 0.25;
+    private static final double TOLERANCE = 0.5;
 
     private final Env env;
     private final RegionClient regions;
@@ -114,27 +118,33 @@ public final class TableSampler {
 
     /// A region that does not answer counts as one of average size.
     private List<Part> partsOf(KeyRange range) {
-        List<RegionStatus> found = regions.describe(range);
-        long average =
-                (long)
-                        found.stream()
-                                .map(RegionStatus::bytes)
-                                .filter(Objects::nonNull)
-                                .mapToLong(Long::longValue)
-                                .average()
-                                .orElse(0);
         List<Part> parts = new ArrayList<>();
         ByteSlice start = range.start();
-        for (RegionStatus status : found) {
+        for (RegionLocation location : regions.askLeadersOf(range)) {
             // Regions that merge during the survey overlap.
-            KeyRange part = new KeyRange(start, status.region().range().end()).intersect(range);
-            parts.add(
-                    new Part(
-                            part,
-                            Math.max(1, Objects.requireNonNullElse(status.bytes(), average))));
+            KeyRange part = new KeyRange(start, location.region().range().end()).intersect(range);
+            parts.add(new Part(part, bytesOf(part, location.leader())));
             start = Check.present(part.end(), "a table's range has an end");
         }
+        long average =
+                (long)
+                        parts.stream()
+                                .mapToLong(Part::bytes)
+                                .filter(bytes -> bytes > 0)
+                                .average()
+                                .orElse(1);
+        parts.replaceAll(part -> part.bytes() > 0 ? part : new Part(part.range(), average));
         return parts;
+    }
+
+    /// 0 if the leader does not answer.
+    private long bytesOf(KeyRange part, @Nullable NodeId leader) {
+        try {
+            return leader == null ? 0 : Math.max(1, SizeEstimates.of(env, leader, part));
+        } catch (QuorateException _) {
+            Cancellation.check();
+            return 0;
+        }
     }
 
     /// A window that passes the end of its stratum continues at the start.
