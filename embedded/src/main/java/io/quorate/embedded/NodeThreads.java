@@ -131,6 +131,11 @@ final class NodeThreads implements Tasks {
     }
 
     @Override
+    public int processors() {
+        return machine.processors();
+    }
+
+    @Override
     public void letOthersRun() {
         machine.letOthersRun();
         checkpoint();

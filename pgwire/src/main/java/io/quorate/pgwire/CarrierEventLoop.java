@@ -18,7 +18,7 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.ThreadAwareExecutor;
 import io.quorate.common.env.scheduler.Poller;
-import io.quorate.common.env.scheduler.Scheduler;
+import io.quorate.common.env.scheduler.Shard;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A Netty event loop that the carriers of a [Scheduler] run in turn. Its thread is the carrier that is polling.
+/// A Netty event loop that the carriers of a [Shard] run in turn. Its thread is the carrier that is polling.
 final class CarrierEventLoop extends AbstractScheduledEventExecutor
         implements IoEventLoop, ThreadAwareExecutor, Poller {
     /// So many tasks run before the sockets are looked at again.
@@ -34,7 +34,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
 
     private static final long IDLE_NANOS = 1_000_000_000L;
 
-    private final Scheduler scheduler;
+    private final Shard shard;
     private final IoHandler handler;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Promise<Boolean> terminated =
@@ -49,9 +49,13 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
     private volatile boolean isClosing;
     private volatile boolean isClosed;
 
-    CarrierEventLoop(Scheduler scheduler) {
-        this.scheduler = scheduler;
+    CarrierEventLoop(Shard shard) {
+        this.shard = shard;
         handler = NioIoHandler.newFactory().newHandler(this);
+    }
+
+    boolean isDedicated() {
+        return !shard.runsThreads();
     }
 
     @Override
@@ -127,7 +131,7 @@ final class CarrierEventLoop extends AbstractScheduledEventExecutor
         if (isClosed && tasks.remove(task)) {
             throw new RejectedExecutionException("the event loop is closed");
         }
-        scheduler.requestPoll();
+        shard.requestPoll();
     }
 
     @Override

@@ -88,8 +88,7 @@ public final class PgServer implements AutoCloseable {
         loops = new EventLoops(env.tasks().scheduler());
         channels = new DefaultChannelGroup(loops.group().next());
         ServerBootstrap bootstrap =
-                new ServerBootstrap()
-                        .group(loops.group())
+                loops.server()
                         .channelFactory(ClientChannel.Listener::new)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
@@ -160,6 +159,7 @@ public final class PgServer implements AutoCloseable {
     /// Before [#close]: stops accepting and breaks every connection, as a crash does.
     public void dropClients() {
         listener.close().syncUninterruptibly();
+        loops.awaitPoll();
         connections.forEach(PgConnection::drop);
     }
 
@@ -170,6 +170,7 @@ public final class PgServer implements AutoCloseable {
             return;
         }
         listener.close().syncUninterruptibly();
+        loops.awaitPoll();
         connections.forEach(PgConnection::disconnect);
         long deadline = env.clock().nanos() + CLOSE_NANOS;
         connections.forEach(connection -> connection.awaitEnd(deadline - env.clock().nanos()));
@@ -184,7 +185,7 @@ public final class PgServer implements AutoCloseable {
         ConnectionIo io = new ConnectionIo(env, channel, input, heap.clients());
         FrontendDecoder decoder = new FrontendDecoder(input);
         decoder.beginLogin();
-        TlsNegotiation negotiation = new TlsNegotiation(tls);
+        TlsNegotiation negotiation = new TlsNegotiation(tls, loops.handshakes());
         channel.pipeline().addLast(negotiation.directTls(), decoder, negotiation, gate, io);
         Authentication authentication =
                 new Authentication(

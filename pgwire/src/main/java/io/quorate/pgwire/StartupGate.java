@@ -10,15 +10,15 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.pgwire.codec.ReplyWriter;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the number and the age of sockets whose clients have not logged in. The oldest makes room, so silent
-/// sockets lock out neither clients nor cancel requests. Owned by the server's only event loop.
+/// sockets lock out neither clients nor cancel requests. Shared by the server's event loops.
 @ChannelHandler.Sharable
 final class StartupGate extends ChannelInboundHandlerAdapter {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -27,7 +27,10 @@ final class StartupGate extends ChannelInboundHandlerAdapter {
 
     private final int socketsMax;
     private final Duration timeout;
-    private final SequencedMap<Channel, Future<?>> timeouts = new LinkedHashMap<>();
+
+    /// Oldest first. Its monitor guards it.
+    private final Map<Channel, Future<?>> timeouts =
+            Collections.synchronizedMap(new LinkedHashMap<>());
 
     StartupGate(int connectionsMax, Duration timeout) {
         socketsMax = Math.max(SOCKETS_MIN, connectionsMax);
@@ -52,7 +55,7 @@ final class StartupGate extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        if (timeouts.size() == socketsMax) {
+        if (timeouts.size() >= socketsMax) {
             evictOldest("the limit of " + socketsMax + " sockets before start-up is reached");
         }
         Channel channel = context.channel();
@@ -77,12 +80,16 @@ final class StartupGate extends ChannelInboundHandlerAdapter {
 
     /// Closes the socket that has waited longest for its login, with 53300.
     void evictOldest(String message) {
-        Map.Entry<Channel, Future<?>> oldest = timeouts.pollFirstEntry();
-        if (oldest == null) {
-            return;
+        Channel channel;
+        Future<?> timer;
+        synchronized (timeouts) {
+            if (timeouts.isEmpty()) {
+                return;
+            }
+            channel = timeouts.keySet().iterator().next();
+            timer = timeouts.remove(channel);
         }
-        cancel(oldest.getValue());
-        Channel channel = oldest.getKey();
+        cancel(timer);
         ReplyWriter reply = new ReplyWriter(new ByteWriter());
         reply.fatal(ErrorCode.TOO_MANY_CONNECTIONS, message);
         channel.writeAndFlush(Unpooled.wrappedBuffer(reply.buffer().toByteArray()));

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +24,13 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     private static final byte HANDSHAKE_RECORD = 0x16;
 
     private final @Nullable ClientTls tls;
+    private final Executor handshakes;
     private final Set<FrontendMessage.EncryptionRequest> answered = new HashSet<>();
 
     /// @param tls null if the server has no certificate
-    TlsNegotiation(@Nullable ClientTls tls) {
+    TlsNegotiation(@Nullable ClientTls tls, Executor handshakes) {
         this.tls = tls;
+        this.handshakes = handshakes;
     }
 
     /// Belongs before the decoder: it looks at the first byte.
@@ -63,8 +66,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     }
 
     /// @param isDirect whether the client must name the protocol by ALPN, which tells it from other users of TLS
-    private static SslHandler start(
-            ChannelHandlerContext context, ClientTls tls, boolean isDirect) {
+    private SslHandler start(ChannelHandlerContext context, ClientTls tls, boolean isDirect) {
         ClientChannel channel = (ClientChannel) context.channel();
         SSLEngine engine = tls.contexts().get().createSSLEngine();
         engine.setUseClientMode(false);
@@ -73,7 +75,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
         parameters.setApplicationProtocols(new String[] {ALPN});
         engine.setSSLParameters(parameters);
         channel.encryptWith(engine);
-        SslHandler handler = new SslHandler(engine);
+        SslHandler handler = new SslHandler(engine, handshakes);
         handler.handshakeFuture()
                 .addListener(handshake -> {
                     if (!handshake.isSuccess()) {

@@ -2,6 +2,7 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Demotion;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
@@ -151,6 +152,9 @@ final class PercolatorTransaction implements InternalTransaction {
     @Override
     public void beginStatement() {
         lifetime.checkRunning();
+        if (locks.primary() != null) {
+            Demotion.exempt(locks);
+        }
         locking.discardDeferred();
         markStatement();
         isPlanValid = () -> true;

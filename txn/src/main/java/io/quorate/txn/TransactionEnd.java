@@ -2,6 +2,7 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -84,6 +85,10 @@ final class TransactionEnd {
             } finally {
                 rollback();
             }
+        }
+        if (buffer.requestBytes() <= BatchLimit.USUAL.bytes()) {
+            // Readers wait for the locks of a commit.
+            Demotion.exempt(locks);
         }
         CommitPlan plan;
         CommitOutcome outcome;

@@ -3,6 +3,7 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Demotion;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.HeldLock;
@@ -144,6 +145,7 @@ final class TransactionLocks {
     }
 
     private void register() {
+        Demotion.exempt(this);
         if (registeredStart == null && !table.isBorrowed()) {
             registeredStart = age.get().start();
             services.holders()
@@ -153,6 +155,7 @@ final class TransactionLocks {
 
     /// At the end of the transaction.
     void unregister() {
+        Demotion.endExemption(this);
         if (registeredStart != null) {
             services.holders().unregister(registeredStart);
         }

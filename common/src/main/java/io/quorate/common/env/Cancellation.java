@@ -81,8 +81,7 @@ public final class Cancellation {
     /// A body for another thread, which has the [Priority] of the calling one and ends when its work does.
     public static Runnable shared(Env env, Runnable body) {
         Work work = work();
-        Priority priority = Priority.current();
-        Runnable inner = priority == Priority.FOREGROUND ? body : () -> priority.run(body);
+        Runnable inner = Priority.shared(body);
         return work == UNSTOPPABLE ? inner : () -> work.cancellation.run(env, inner);
     }
 

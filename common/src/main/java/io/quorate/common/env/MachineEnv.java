@@ -30,14 +30,18 @@ public record MachineEnv(
     /// @param turns for all nodes of the process
     public static MachineEnv of(
             NodeId node, Path dataDirectory, Network network, Turns turns, Halt onHalt) {
+        Tasks tasks =
+                new MachineTasks(turns, cause -> onHalt.halt(node, "broken invariant", cause));
+        Metrics metrics = new Metrics();
+        metrics.timeCounters("quorate_server_loop_cpu_seconds_total", "loop", tasks::loopCpuNanos);
         return new MachineEnv(
                 node,
                 new MachineClock(),
                 new MachineRandom(),
                 new MachineDisk(dataDirectory),
                 network,
-                new MachineTasks(turns, cause -> onHalt.halt(node, "broken invariant", cause)),
-                new Metrics(),
+                tasks,
+                metrics,
                 onHalt);
     }
 

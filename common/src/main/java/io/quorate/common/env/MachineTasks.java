@@ -1,8 +1,10 @@
 package io.quorate.common.env;
 
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.common.env.scheduler.CpuMeter;
 import io.quorate.common.env.scheduler.Scheduler;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -23,6 +25,8 @@ public final class MachineTasks implements Tasks {
     /// When each loop's failure was last logged: a lasting failure repeats every round.
     private final Map<String, Long> loggedNanos = new ConcurrentHashMap<>();
 
+    private final Map<String, CpuMeter> loops = new ConcurrentHashMap<>();
+    private final int processors = Runtime.getRuntime().availableProcessors();
     private final LongWaits longWaits = new LongWaits();
     private final Turns turns;
     private final @Nullable Scheduler scheduler;
@@ -33,6 +37,9 @@ public final class MachineTasks implements Tasks {
         this.turns = turns;
         scheduler = turns.scheduler();
         this.halt = halt;
+        if (scheduler != null) {
+            loops.putAll(scheduler.eventLoops());
+        }
     }
 
     @Override
@@ -46,9 +53,11 @@ public final class MachineTasks implements Tasks {
 
     @Override
     public Task startUrgentLoop(String name, Runnable body) {
-        return scheduler == null
-                ? startLoop(name, body)
-                : new JvmTask(scheduler.startUrgent(name, () -> run(name, body)));
+        if (scheduler == null) {
+            return startLoop(name, body);
+        }
+        CpuMeter meter = scheduler.metersLoops() ? meter(name) : null;
+        return new JvmTask(scheduler.startUrgent(name, meter, () -> run(name, body)));
     }
 
     @Override
@@ -58,7 +67,29 @@ public final class MachineTasks implements Tasks {
 
     @Override
     public Task startLoop(String name, Runnable body) {
-        return new JvmTask(Thread.ofPlatform().daemon().name(name).start(() -> run(name, body)));
+        Runnable metered =
+                () -> {
+                    CpuMeter.Span span = meter(name).begin();
+                    run(name, body);
+                    span.end();
+                };
+        return new JvmTask(Thread.ofPlatform().daemon().name(name).start(metered));
+    }
+
+    private CpuMeter meter(String loop) {
+        return loops.computeIfAbsent(loop, _ -> new CpuMeter());
+    }
+
+    @Override
+    public int processors() {
+        return processors;
+    }
+
+    @Override
+    public Map<String, Long> loopCpuNanos() {
+        Map<String, Long> nanos = new TreeMap<>();
+        loops.forEach((name, meter) -> nanos.put(name, meter.nanos()));
+        return nanos;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.common.env;
 
 import io.quorate.common.env.scheduler.Scheduler;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,16 @@ public interface Tasks {
     /// The scheduler of these threads, which network servers share; null if that is the JVM's, or a simulation.
     default @Nullable Scheduler scheduler() {
         return null;
+    }
+
+    /// How many threads can compute at once.
+    default int processors() {
+        return 1;
+    }
+
+    /// The CPU time so far of each loop and event loop that is measured, by name.
+    default Map<String, Long> loopCpuNanos() {
+        return Map.of();
     }
 
     /// Runs one round of a background loop on the calling thread, and returns whether it succeeded. In production a

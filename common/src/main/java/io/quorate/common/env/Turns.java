@@ -1,5 +1,6 @@
 package io.quorate.common.env;
 
+import io.quorate.common.env.scheduler.BulkCredit;
 import io.quorate.common.env.scheduler.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Without it, the JVM lets those wait that a timer or the network woke, as long as others are there that only
 /// let them in: a read by key took fifty times as long beside six large queries.
 ///
+/// Bulk threads get every fourth seat that others want too, and together no more time than [Scheduler#bulkProcessors].
+///
 /// One for all nodes of a process, which share its carriers.
 public final class Turns {
     /// How many threads carry the virtual ones; by itself the JVM takes one for each processor.
@@ -25,12 +28,17 @@ public final class Turns {
     /// Who wanted to look out so often while nobody else did is alone.
     private static final int TIMES_ALONE = 32;
 
+    private static final int BULK_OVERTAKEN_MAX = 3;
+
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// Guarded by `lock`, as is `waiting`.
+    /// Guarded by `lock`, as are the next four.
     private final @Nullable Seat[] seats;
 
     private final List<Thread> waiting = new ArrayList<>();
+    private final List<Thread> waitingBulk = new ArrayList<>();
+    private final BulkCredit credit;
+    private int bulkOvertaken;
 
     /// Not with one processor, which has to bring what is looked for.
     private final boolean mayLookOut;
@@ -43,7 +51,7 @@ public final class Turns {
     /// How often nobody else wanted to since. Of no weight: some may be lost.
     private int timesAlone;
 
-    private record Seat(Thread holder, long sinceNanos) {
+    private record Seat(Thread holder, long sinceNanos, boolean isBulk) {
         /// Who waits for something, or has ended, gives no notice of it.
         boolean isLeft() {
             return System.nanoTime() - sinceNanos >= LOOK_NANOS
@@ -59,6 +67,12 @@ public final class Turns {
         this.scheduler = scheduler;
         seats = new @Nullable Seat[seatCount];
         this.mayLookOut = mayLookOut;
+        credit =
+                new BulkCredit(
+                        scheduler == null
+                                ? () -> Double.POSITIVE_INFINITY
+                                : scheduler::bulkProcessors,
+                        System.nanoTime());
     }
 
     /// Leaves one half of the JVM's carriers to those who need a moment only.
@@ -101,9 +115,12 @@ public final class Turns {
         Thread self = Thread.currentThread();
         // A first turn may have ended only because the kernel preempted the carrier.
         boolean isComputing = seatOf(self) >= 0;
-        end();
-        // Where there is one carrier only, others wait for this very one.
-        if (scheduler == null) {
+        int place = requeue(self);
+        if (place > 0) {
+            LockSupport.parkNanos(place * LOOK_NANOS);
+        } else if (scheduler == null) {
+            // Where there is one carrier only, others wait for this very one.
+
             LockSupport.parkNanos(1);
         } else if (scheduler.hasReadyThreads()) {
             Thread.yield();
@@ -111,7 +128,7 @@ public final class Turns {
             // A yield would only move the thread to another carrier. That one polls instead.
             isComputing = true;
         }
-        for (int place = placeOf(self); place > 0; place = placeOf(self)) {
+        for (place = placeOf(self); place > 0; place = placeOf(self)) {
             LockSupport.parkNanos(place * LOOK_NANOS);
         }
         if (scheduler != null && isComputing) {
@@ -129,10 +146,7 @@ public final class Turns {
             return;
         }
         try {
-            int seat = seatOf(self);
-            if (seat >= 0) {
-                seats[seat] = null;
-            }
+            vacate(self);
             seatWaiting();
         } finally {
             lock.unlock();
@@ -160,15 +174,45 @@ public final class Turns {
         }
     }
 
-    /// Where in line it stands, from 1 on; 0 if it has a seat.
-    private int placeOf(Thread thread) {
+    /// Gives up the caller's seat and competes for it again. Returns its [place][#placeOf].
+    private int requeue(Thread self) {
         lock.lock();
         try {
-            if (seatOf(thread) < 0 && !waiting.contains(thread)) {
-                waiting.add(thread);
+            vacate(self);
+            return placeOf(self);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void vacate(Thread thread) {
+        int index = seatOf(thread);
+        Seat seat = index < 0 ? null : seats[index];
+        if (seat != null) {
+            seats[index] = null;
+            if (seat.isBulk()) {
+                credit.charge(System.nanoTime() - seat.sinceNanos());
+            }
+        }
+    }
+
+    /// Where the caller stands in the line of its present priority, from 1 on. 0 if it has a seat, whose time then begins.
+    private int placeOf(Thread self) {
+        boolean isBulk = Priority.current().isBulk();
+        List<Thread> line = isBulk ? waitingBulk : waiting;
+        lock.lock();
+        try {
+            if (seatOf(self) < 0 && !line.contains(self)) {
+                (isBulk ? waiting : waitingBulk).remove(self);
+                line.add(self);
             }
             seatWaiting();
-            return seatOf(thread) >= 0 ? 0 : 1 + waiting.indexOf(thread);
+            int seat = seatOf(self);
+            if (seat < 0) {
+                return 1 + line.indexOf(self);
+            }
+            seats[seat] = new Seat(self, System.nanoTime(), isBulk);
+            return 0;
         } finally {
             lock.unlock();
         }
@@ -186,13 +230,41 @@ public final class Turns {
     }
 
     private void seatWaiting() {
-        for (int i = 0; i < seats.length && !waiting.isEmpty(); i++) {
+        if (waiting.isEmpty() && waitingBulk.isEmpty()) {
+            return;
+        }
+        int bulkSeats = 0;
+        for (int i = 0; i < seats.length; i++) {
             Seat seat = seats[i];
-            if (seat == null || seat.isLeft()) {
-                Thread next = waiting.removeFirst();
-                seats[i] = new Seat(next, System.nanoTime());
-                LockSupport.unpark(next);
+            if (seat != null && seat.isLeft()) {
+                seats[i] = null;
+            } else if (seat != null && seat.isBulk()) {
+                bulkSeats++;
             }
+        }
+        long now = System.nanoTime();
+        for (int i = 0; i < seats.length; i++) {
+            if (seats[i] != null) {
+                continue;
+            }
+            boolean isBulkReady = !waitingBulk.isEmpty() && credit.admits(bulkSeats, now);
+            if (isBulkReady && (waiting.isEmpty() || bulkOvertaken >= BULK_OVERTAKEN_MAX)) {
+                bulkOvertaken = 0;
+                bulkSeats++;
+                seat(i, new Seat(waitingBulk.removeFirst(), now, true));
+            } else if (!waiting.isEmpty()) {
+                bulkOvertaken += isBulkReady ? 1 : 0;
+                seat(i, new Seat(waiting.removeFirst(), now, false));
+            } else {
+                return;
+            }
+        }
+    }
+
+    private void seat(int index, Seat seat) {
+        seats[index] = seat;
+        if (seat.holder() != Thread.currentThread()) {
+            LockSupport.unpark(seat.holder());
         }
     }
 }

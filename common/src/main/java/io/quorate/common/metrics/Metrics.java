@@ -6,14 +6,17 @@ import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// The metrics of one node, in a Prometheus registry of its own.
 ///
@@ -51,6 +54,21 @@ public final class Metrics {
         }
     }
 
+    /// Counters of seconds, one for each value of a label, read in nanoseconds at each scrape. Only once per name.
+    public void timeCounters(String name, String label, Supplier<Map<String, Long>> nanos) {
+        register(() -> {
+            CounterSnapshot.Builder family = counterFamily(name);
+            for (Map.Entry<String, Long> each : nanos.get().entrySet()) {
+                family.dataPoint(
+                        CounterDataPointSnapshot.builder()
+                                .labels(Labels.of(label, each.getKey()))
+                                .value(Unit.nanosToSeconds(each.getValue()))
+                                .build());
+            }
+            return family.build();
+        });
+    }
+
     /// The latency histogram of that name, which ends in `_seconds`, made at its first use.
     public Latency latency(String name) {
         return latencies.computeIfAbsent(
@@ -79,14 +97,16 @@ public final class Metrics {
         registry.register(collector);
     }
 
-    /// The exposition formats add the suffix.
     private static MetricSnapshot counterSnapshot(String name, long value) {
-        int end = name.length() - (name.endsWith(COUNTER_SUFFIX) ? COUNTER_SUFFIX.length() : 0);
-        return CounterSnapshot.builder()
-                .name(name.substring(0, end))
-                .help(MetricHelp.of(name))
+        return counterFamily(name)
                 .dataPoint(CounterDataPointSnapshot.builder().value((double) value).build())
                 .build();
+    }
+
+    /// The exposition formats add the suffix.
+    private static CounterSnapshot.Builder counterFamily(String name) {
+        int end = name.length() - (name.endsWith(COUNTER_SUFFIX) ? COUNTER_SUFFIX.length() : 0);
+        return CounterSnapshot.builder().name(name.substring(0, end)).help(MetricHelp.of(name));
     }
 
     private static MetricSnapshot gaugeSnapshot(String name, long value) {

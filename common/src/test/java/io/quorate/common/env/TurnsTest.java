@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -41,6 +43,37 @@ final class TurnsTest {
             thread.join();
         }
         assertThat(most).hasValue(1);
+    }
+
+    @Test
+    void bulkWorkGetsEveryFourthTurnUnlessItsLatchIsAwaited() throws InterruptedException {
+        assertThat(orderOfTurns(false)).contains("FFFB".repeat(10));
+        assertThat(orderOfTurns(true)).contains("FB".repeat(10));
+    }
+
+    private static String orderOfTurns(boolean isAwaited) throws InterruptedException {
+        Turns turns = new Turns(1);
+        List<String> order = new CopyOnWriteArrayList<>();
+        AtomicInteger changes = new AtomicInteger();
+        Function<String, Boolean> compute =
+                name -> {
+                    while (changes.get() < TURNS) {
+                        turns.next();
+                        if (order.isEmpty() || !order.getLast().equals(name)) {
+                            changes.incrementAndGet();
+                        }
+                        order.add(name);
+                    }
+                    turns.end();
+                    return true;
+                };
+        Thread bulk =
+                Thread.startVirtualThread(() ->
+                        Priority.BULK.run(() ->
+                                Priority.inheriting(() -> isAwaited, () -> compute.apply("B"))));
+        Thread.startVirtualThread(() -> assertThat(compute.apply("F")).isTrue()).join();
+        bulk.join();
+        return String.join("", order);
     }
 
     @Test

@@ -6,14 +6,15 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.quorate.pgwire.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -27,6 +28,7 @@ final class Dialer implements AutoCloseable {
     private final Resolver resolver;
     private final Duration heartbeat;
     private final PeerTls tls;
+    private final Executor handshakes;
 
     /// Each peer has at most one lookup in flight.
     private final ExecutorService lookups =
@@ -37,15 +39,16 @@ final class Dialer implements AutoCloseable {
         InetAddress resolve(String host) throws UnknownHostException;
     }
 
-    Dialer(EventLoopGroup loops, Resolver resolver, Duration heartbeat, PeerTls tls) {
+    Dialer(EventLoops loops, Resolver resolver, Duration heartbeat, PeerTls tls) {
         this.tls = tls;
+        handshakes = loops.handshakes();
         this.resolver = resolver;
         this.heartbeat = heartbeat;
         ChannelFactory<NioSocketChannel> channels =
                 tls.isEnabled() ? NioSocketChannel::new : PlainChannel::new;
         bootstrap =
                 new Bootstrap()
-                        .group(loops)
+                        .group(loops.group())
                         .channelFactory(channels)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
@@ -91,7 +94,7 @@ final class Dialer implements AutoCloseable {
                                                 new Heartbeat(Frame.ping(), heartbeat),
                                                 TcpNetwork.framing(),
                                                 handler);
-                                tls.dial(channel);
+                                tls.dial(channel, handshakes);
                             }
                         })
                 .connect(resolver.resolve(address.getHostString()), address.getPort());

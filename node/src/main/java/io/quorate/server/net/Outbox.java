@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.pgwire.EventLoops;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// The frames that wait for a connection's event loop, which sends them all in one write.
 ///
 /// Virtual threads run just before the event loop, on its thread. A platform thread, such as the log writer with a follower's
-/// acknowledgement, would have to wake it, and so writes to an idle connection itself.
+/// acknowledgement, would have to wake it, and so writes to an idle connection itself. So do all threads where peers have dedicated loops.
 final class Outbox {
     /// Bytes that may wait for a peer before messages to it are dropped and calls refused.
     static final int BYTES_MAX = 64 << 20;
@@ -75,7 +76,7 @@ final class Outbox {
         if (!tryOwn()) {
             return;
         }
-        if (!Thread.currentThread().isVirtual()
+        if ((!Thread.currentThread().isVirtual() || EventLoops.isDedicated(channel.eventLoop()))
                 && channel instanceof PlainChannel plain
                 && !channel.eventLoop().inEventLoop()
                 && plain.isDrained()) {

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.Socket;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -44,18 +45,18 @@ public final class PeerTls {
     }
 
     /// Secures a connection that this node opens. What is written waits for the handshake.
-    void dial(Channel channel) {
+    void dial(Channel channel, Executor handshakes) {
         if (contexts != null) {
-            channel.pipeline().addFirst(handler(contexts.get(), true));
+            channel.pipeline().addFirst(handler(contexts.get(), true, handshakes));
         }
     }
 
     /// Secures an accepted connection. No frame passes before the handshake is complete.
     ///
     /// @param refused is told why a peer is turned away
-    void accept(Channel channel, Consumer<String> refused) {
+    void accept(Channel channel, Executor handshakes, Consumer<String> refused) {
         if (contexts != null) {
-            SslHandler handler = handler(contexts.get(), false);
+            SslHandler handler = handler(contexts.get(), false, handshakes);
             handler.handshakeFuture()
                     .addListener(handshake -> {
                         if (handshake.cause() instanceof SSLException failure) {
@@ -88,12 +89,12 @@ public final class PeerTls {
                 : "TLS failed: " + failure.getMessage() + "; check --certs of both nodes";
     }
 
-    private static SslHandler handler(SSLContext context, boolean isClient) {
+    private static SslHandler handler(SSLContext context, boolean isClient, Executor handshakes) {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(isClient);
         engine.setNeedClientAuth(!isClient);
         engine.setEnabledProtocols(PROTOCOLS);
-        return new SslHandler(engine);
+        return new SslHandler(engine, handshakes);
     }
 
     /// Tells a peer in plaintext when only one of the two uses TLS.

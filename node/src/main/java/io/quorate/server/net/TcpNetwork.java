@@ -1,6 +1,5 @@
 package io.quorate.server.net;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
@@ -30,10 +29,10 @@ import io.quorate.pgwire.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.SequencedSet;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,14 +59,14 @@ public final class TcpNetwork implements Network, AutoCloseable {
     private final Channel listener;
     private final Dialer dialer;
 
-    /// When a refusal may be logged again: a refused peer retries many times a second. Owned by the event loop.
-    private long nextWarningNanos = System.nanoTime();
+    /// When a refusal may be logged again: a refused peer retries many times a second.
+    private volatile long nextWarningNanos = System.nanoTime();
 
     /// Connections that others opened. An event loop that ends leaves them open.
     private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
-    /// Owned by the event loop.
-    private final SequencedSet<Channel> strangers = new LinkedHashSet<>();
+    /// Oldest first.
+    private final Queue<Channel> strangers = new LinkedBlockingQueue<>();
 
     private volatile @Nullable Env env;
 
@@ -134,16 +133,15 @@ public final class TcpNetwork implements Network, AutoCloseable {
             Duration heartbeat) {
         this.node = node;
         this.clusterId = clusterId;
-        loops = new EventLoops(scheduler);
-        dialer = new Dialer(loops.group(), resolver, heartbeat, tls);
+        loops = EventLoops.forPeers(scheduler);
+        dialer = new Dialer(loops, resolver, heartbeat, tls);
         setPeers(others);
         ChannelFactory<NioServerSocketChannel> listeners =
                 tls.isEnabled() ? NioServerSocketChannel::new : PlainChannel.Listener::new;
         Frame pong = new Frame.Reply(Frame.NO_CALL, 0, ByteSlice.EMPTY);
         try {
             listener =
-                    new ServerBootstrap()
-                            .group(loops.group())
+                    loops.server()
                             .channelFactory(listeners)
                             .option(ChannelOption.SO_REUSEADDR, true)
                             .childOption(ChannelOption.TCP_NODELAY, true)
@@ -159,7 +157,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
                                                             framing(),
                                                             new Incoming());
                                             tls.accept(
-                                                    channel, reason -> logRefusal(channel, reason));
+                                                    channel,
+                                                    loops.handshakes(),
+                                                    reason -> logRefusal(channel, reason));
                                         }
                                     })
                             .bind(address)
@@ -254,6 +254,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
             return;
         }
         listener.close().syncUninterruptibly();
+        loops.awaitPoll();
         accepted.close().syncUninterruptibly();
         changingPeers.lock();
         try {
@@ -284,10 +285,11 @@ public final class TcpNetwork implements Network, AutoCloseable {
     }
 
     private void addStranger(Channel channel) {
-        if (strangers.size() == strangersMax) {
-            strangers.removeFirst().close();
-        }
         strangers.add(channel);
+        Channel oldest = strangers.size() > strangersMax ? strangers.poll() : null;
+        if (oldest != null) {
+            oldest.close();
+        }
         channel.closeFuture().addListener(_ -> strangers.remove(channel));
     }
 

@@ -315,6 +315,7 @@ public final class PlacementLoop {
                                 nowNanos,
                                 env.resourceUse(),
                                 store.applyNanos(),
+                                env.tasks().loopCpuNanos(),
                                 store.statements(),
                                 meter.total()),
                         freeBytes >= AMPLE_BYTES_MIN,

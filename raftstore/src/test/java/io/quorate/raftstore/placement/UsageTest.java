@@ -16,7 +16,11 @@ import io.quorate.raftstore.placement.report.UsageMeter;
 import io.quorate.raftstore.placement.scheduler.Operator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// How a node with four processors measures its use, and how it tells the others.
 class UsageTest {
@@ -24,6 +28,7 @@ class UsageTest {
     private static final int PROCESSORS = 4;
 
     private final UsageMeter meter = new UsageMeter();
+    private final Map<String, Long> loopNanos = new TreeMap<>();
     private long nanos;
     private long cpuNanos;
     private long readNanos;
@@ -46,6 +51,24 @@ class UsageTest {
         assertThat(run(30, 5, 100, 0, 0).isShort()).isFalse();
         assertThat(usage.recent()).isEqualTo(100);
         assertThat(run(10, 30, 100, 0, 0).isShort()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "peer-io-3, true, 95",
+        "raft-1, true, 95",
+        "raft-apply-2, true, 30",
+        "raft-log, true, 30",
+        "raft-apply-slow-0, false, 30"
+    })
+    void oneSaturatedLoopMakesANodeShort(String loop, boolean isShort, int ofLeaders) {
+        for (int second = 0; second < 10; second++) {
+            loopNanos.merge(loop, 95 * PERCENT_NANOS, Long::sum);
+            loopNanos.merge("client-io-0", 5 * PERCENT_NANOS, Long::sum);
+            run(1, 30, 30, 0, 0);
+        }
+        assertThat(usage.isShort()).isEqualTo(isShort);
+        assertThat(usage.ofLeaders()).isEqualTo(ofLeaders);
     }
 
     @Test
@@ -113,6 +136,9 @@ class UsageTest {
 
     private Usage read(int host) {
         ResourceUse machine = new ResourceUse(1, PROCESSORS, cpuNanos, host / 100.0, readNanos);
-        return meter.add(new UsageMeter.Reading(nanos, machine, applyNanos, 0, 0), true, 0);
+        return meter.add(
+                new UsageMeter.Reading(nanos, machine, applyNanos, Map.copyOf(loopNanos), 0, 0),
+                true,
+                0);
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
@@ -255,7 +256,7 @@ final class WritePipeline {
             }
             Decision decision = null;
             try {
-                decision = decide(command);
+                decision = Priority.inheriting(latch::isBlocking, () -> decide(command));
             } finally {
                 if (!(decision instanceof Decision.Proposed)) {
                     finish(latch);

@@ -2,7 +2,9 @@ package io.quorate.txn.read;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.InternalErrors;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The first two batches are small and fetched by the caller itself: mostly there is no more, or no more is
 /// wanted. The rest is cut into parts, of which some are worked on at once, each by a thread that runs
-/// ahead of the reader until [#AHEAD_BYTES_MAX] wait for it.
+/// ahead of the reader as far as [ScanWidth] allows.
 public final class ProgramBatches implements ProgramCursor {
     private static final int FIRST_KEYS = 1_024;
     private static final int SECOND_KEYS = 4_096;
@@ -40,8 +42,7 @@ public final class ProgramBatches implements ProgramCursor {
     private static final int BRIEF_KEYS_MAX = 1 << 20;
 
     private static final int PARTS = 8;
-    private static final int PARTS_AT_ONCE = 4;
-    private static final long AHEAD_BYTES_MAX = 4L << 20;
+
     private static final long WAIT_NANOS = 1_000_000_000L;
 
     private final Env env;
@@ -61,6 +62,7 @@ public final class ProgramBatches implements ProgramCursor {
     private final Deque<Part> parts = new ArrayDeque<>();
 
     private final Set<RegionId> regions = new TreeSet<>();
+    private final ScanWidth width;
     private int requests;
     private long resultBytes;
 
@@ -91,6 +93,7 @@ public final class ProgramBatches implements ProgramCursor {
     public ProgramBatches(Env env, SnapshotReader reader, List<KeyRange> ranges, Program program) {
         this.env = env;
         this.reader = reader;
+        width = new ScanWidth(env.tasks().processors());
         this.program = program;
         this.ranges = new ArrayDeque<>(ranges);
         this.ranges.removeIf(KeyRange::isEmpty);
@@ -123,7 +126,7 @@ public final class ProgramBatches implements ProgramCursor {
                 Piece batch = take(parts.getFirst());
                 if (batch != null) {
                     // The parts that run ahead hold batches like it.
-                    StatementMemory.need((PARTS_AT_ONCE + 1L) * batch.result().length());
+                    StatementMemory.need((width.parts() + 1L) * batch.result().length());
                     // The part has room again, and reads on while the caller uses this batch.
                     startParts();
                     return batch;
@@ -174,14 +177,15 @@ public final class ProgramBatches implements ProgramCursor {
         }
     }
 
-    /// Makes parts of what is left. One that lies in several regions is worked on region by region.
+    /// Makes parts of what is left, each within one region.
     private void divide() {
         List<KeyRange> divided = new ArrayList<>();
         int each = Math.max(1, PARTS / ranges.size());
         for (KeyRange range : ranges) {
             ByteSlice last = lastKey(range);
             if (last != null) {
-                divided.addAll(KeyDivision.divide(range, last, each));
+                KeyDivision.divide(range, last, each)
+                        .forEach(part -> divided.addAll(reader.byRegion(part)));
             }
         }
         addParts(divided);
@@ -218,18 +222,16 @@ public final class ProgramBatches implements ProgramCursor {
     private void startParts() {
         int running = 0;
         for (Part part : parts) {
-            if (++running > PARTS_AT_ONCE) {
+            if (++running > width.parts()) {
                 return;
             }
-            boolean hasRoom = part.readyBytes < AHEAD_BYTES_MAX / PARTS_AT_ONCE;
+            boolean hasRoom = part.readyBytes < width.aheadBytes();
             if (!part.isRunning && part.rest != null && part.failure == null && hasRoom) {
                 part.isRunning = true;
                 RoundTrips fork = RoundTrips.fork();
                 part.roundTrips = fork;
-                env.tasks()
-                        .start(
-                                "run-program",
-                                () -> fork.run(() -> closing.run(env, () -> work(part))));
+                Runnable working = () -> fork.run(() -> closing.run(env, () -> work(part)));
+                env.tasks().start("run-program", Priority.shared(working));
             }
         }
     }
@@ -257,7 +259,9 @@ public final class ProgramBatches implements ProgramCursor {
         int keysMax = program.isBrief() ? BRIEF_KEYS_MAX : KEYS_MAX;
         try {
             while (range != null) {
+                long beganNanos = env.clock().nanos();
                 SnapshotReader.Run run = reader.run(range, program.code(), keysMax);
+                Demotion.charge(env.clock().nanos() - beganNanos);
                 range = finished(part, range, run);
             }
         } catch (RuntimeException | Error failure) {
@@ -284,8 +288,7 @@ public final class ProgramBatches implements ProgramCursor {
             boolean goesOn =
                     run.rest() != null
                             && !closing.isCancelled()
-                            && (part.isAwaited
-                                    || part.readyBytes < AHEAD_BYTES_MAX / PARTS_AT_ONCE);
+                            && (part.isAwaited || part.readyBytes < width.aheadBytes());
             part.isAwaited = false;
             part.isRunning = goesOn;
             news.complete(true);
@@ -296,7 +299,8 @@ public final class ProgramBatches implements ProgramCursor {
     }
 
     private Piece noted(KeyRange range, SnapshotReader.Run run) {
-        regions.add(run.region());
+        regions.add(run.region().id());
+        width.addResult(run.region().replicas(), run.result().length());
         requests++;
         resultBytes += run.result().length();
         KeyRange rest = run.rest();

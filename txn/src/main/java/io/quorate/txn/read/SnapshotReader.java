@@ -2,6 +2,8 @@ package io.quorate.txn.read;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Demotion;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
@@ -16,7 +18,6 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionHeader;
-import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -74,6 +75,11 @@ public final class SnapshotReader {
     /// A read waits for a lock that can neither be pushed nor resolved at most that long. Locks live for
     /// seconds, so it ends in an error only when a primary's region is out of reach, or a validation takes that long.
     private static final long LOCK_PATIENCE_NANOS = 30_000_000_000L;
+
+    /// The approximate cost of reading and sending a row, and each of its bytes.
+    private static final long ROW_NANOS = 1_000;
+
+    private static final long BYTE_NANOS = 4;
 
     private final RegionCalls calls;
     private final LockResolver resolver;
@@ -317,7 +323,7 @@ public final class SnapshotReader {
             if (page == null) {
                 continue;
             }
-            keysRead.add(page.rows().size());
+            countRows(page.rows());
             long bytes = 0;
             for (KeyValue row : page.rows()) {
                 bytes += row.key().length() + row.value().length();
@@ -363,7 +369,7 @@ public final class SnapshotReader {
                             !reverse,
                             waiting);
             if (rows != null) {
-                keysRead.add(rows.rows().size());
+                countRows(rows.rows());
                 KeyRange rest = rest(range, part, rows.resumeAt(), reverse);
                 recordScan(range, rest, reverse);
                 return new Page(rows.rows(), rest);
@@ -371,25 +377,32 @@ public final class SnapshotReader {
         }
     }
 
+    private void countRows(List<KeyValue> rows) {
+        keysRead.add(rows.size());
+        long nanos = 0;
+        for (KeyValue row : rows) {
+            nanos += ROW_NANOS + BYTE_NANOS * row.value().length();
+        }
+        Demotion.charge(nanos);
+    }
+
     /// As [#page], on a thread of its own. If nobody waits for it, it ends by itself.
     Promise<Fetched> pageAhead(KeyRange range, boolean reverse, int limit) {
         Promise<Fetched> fetched = new Promise<>();
         RoundTrips fork = RoundTrips.fork();
-        calls.env()
-                .tasks()
-                .start(
-                        "read-ahead",
-                        () -> {
-                            Page page = null;
-                            QuorateException failure = null;
-                            try {
-                                page = fork.call(() -> page(range, reverse, limit));
-                            } catch (RuntimeException | Error thrown) {
-                                failure = InternalErrors.ofStatement(thrown);
-                            } finally {
-                                fetched.complete(new Fetched(page, failure, fork));
-                            }
-                        });
+        Runnable fetching =
+                () -> {
+                    Page page = null;
+                    QuorateException failure = null;
+                    try {
+                        page = fork.call(() -> page(range, reverse, limit));
+                    } catch (RuntimeException | Error thrown) {
+                        failure = InternalErrors.ofStatement(thrown);
+                    } finally {
+                        fetched.complete(new Fetched(page, failure, fork));
+                    }
+                };
+        calls.env().tasks().start("read-ahead", Priority.shared(fetching));
         return fetched;
     }
 
@@ -437,13 +450,13 @@ public final class SnapshotReader {
             if (made != null) {
                 KeyRange rest = rest(range, part, made.resumeAt(), false);
                 recordScan(range, rest, false);
-                return new Run(region.id(), made.result(), rest);
+                return new Run(region, made.result(), rest);
             }
         }
     }
 
     /// What a program made of some rows, and the range that is left; null when all is read.
-    public record Run(RegionId region, ByteSlice result, @Nullable KeyRange rest) {}
+    public record Run(RegionDescriptor region, ByteSlice result, @Nullable KeyRange rest) {}
 
     /// Some rows, and the range that is left to read; null when all is read.
     public record Page(List<KeyValue> rows, @Nullable KeyRange rest) {}
@@ -504,6 +517,7 @@ public final class SnapshotReader {
             }
             int count = values.values().size();
             keysRead.add(count);
+            Demotion.charge(count * ROW_NANOS);
             Check.that(
                     count > 0 && count <= open.size(),
                     "one answer for each key that was read, %d of %d",

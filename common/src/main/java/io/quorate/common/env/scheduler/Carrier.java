@@ -3,7 +3,7 @@ package io.quorate.common.env.scheduler;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// A platform thread of a [Scheduler].
+/// A platform thread of a [Shard].
 final class Carrier extends Thread {
     /// Whether it is counted on to look at the queues soon: it is neither asleep nor in a long task.
     final AtomicBoolean isActive = new AtomicBoolean();
@@ -17,10 +17,13 @@ final class Carrier extends Thread {
     /// When its current task or non-blocking poll began.
     volatile long stepNanos = System.nanoTime();
 
+    final Shard shard;
+
     private final Consumer<Carrier> body;
 
-    Carrier(Consumer<Carrier> body) {
+    Carrier(Shard shard, Consumer<Carrier> body) {
         super(null, null, "carrier", 0, false);
+        this.shard = shard;
         this.body = body;
         setDaemon(true);
     }

@@ -4,7 +4,6 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +36,9 @@ final class JdkInternals {
     }
 
     /// Makes virtual threads that hand themselves to `executor` whenever they can run.
-    ThreadFactory virtualThreads(Executor executor) {
+    Thread.Builder virtualThreads(Executor executor) {
         try {
-            return ((Thread.Builder.OfVirtual) builder.newInstance(executor)).factory();
+            return (Thread.Builder) builder.newInstance(executor);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot make virtual threads", e);
         }

@@ -29,6 +29,7 @@ final class Parallelism {
     private long sampledNanos;
     private long sampledIdleNanos;
     private int saturatedSamples;
+    private double idleProcessors;
 
     /// @param idleNanos the idle time of all processors so far; negative if unknown
     Parallelism(int processors, LongSupplier idleNanos, long nowNanos) {
@@ -36,6 +37,7 @@ final class Parallelism {
         this.idleNanos = idleNanos;
         width = processors;
         sampledNanos = nowNanos;
+        idleProcessors = processors;
         sampledIdleNanos = idleNanos.getAsLong();
     }
 
@@ -52,12 +54,25 @@ final class Parallelism {
         return width;
     }
 
+    /// Whether no other processor is to be had: there is only one, or none has been idle for seconds.
+    boolean isSaturated() {
+        return processors == 1 || width < processors;
+    }
+
+    /// Of the machine in the last sample; all, if that is unknown. For the watchdog.
+    double idleProcessors() {
+        return idleProcessors;
+    }
+
     void adjust(long nowNanos) {
         if (nowNanos - sampledNanos < SAMPLE_NANOS || sampledIdleNanos < 0) {
             return;
         }
         long idle = idleNanos.getAsLong();
-        double idleProcessors = (double) (idle - sampledIdleNanos) / (nowNanos - sampledNanos);
+        idleProcessors =
+                idle < 0
+                        ? processors
+                        : (double) (idle - sampledIdleNanos) / (nowNanos - sampledNanos);
         int before = width;
         saturatedSamples = idleProcessors < NARROW_IDLE_PROCESSORS ? saturatedSamples + 1 : 0;
         if (idle < 0) {

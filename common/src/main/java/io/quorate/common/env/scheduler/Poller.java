@@ -2,7 +2,7 @@ package io.quorate.common.env.scheduler;
 
 import java.util.function.BooleanSupplier;
 
-/// An event loop without a thread: the carriers of a [Scheduler] run it, one at a time.
+/// An event loop without a thread: the carriers of a [Shard] run it, one at a time.
 public interface Poller {
     /// Runs the loop's tasks and handles ready sockets. If there are none, blocks while `mayBlock` holds, until one is
     /// ready or [#wakeUp] is called. Returns false once the loop is closed.

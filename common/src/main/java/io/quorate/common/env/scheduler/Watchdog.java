@@ -123,7 +123,7 @@ final class Watchdog {
         boolean wasBusy = sawWork;
         sawWork = false;
         long now = System.nanoTime();
-        long tickNanos = parallelism.width() > 1 ? TICK_NANOS : SATURATED_TICK_NANOS;
+        long tickNanos = parallelism.isSaturated() ? SATURATED_TICK_NANOS : TICK_NANOS;
         long sleepNanos = ringAlarms(now);
         boolean isBusy = carriers.check(now, tickNanos);
         if (isBusy || wasBusy) {

@@ -2,6 +2,7 @@ package io.quorate.common.env.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.env.Priority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Selector;
@@ -10,7 +11,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -97,7 +100,7 @@ class SchedulerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 4})
+    @ValueSource(ints = {1, 2, 4, 32})
     void tokensPassBetweenEveryKindOfThreadAndThePoller(int processors)
             throws InterruptedException {
         Scheduler scheduler = scheduler(processors, processors);
@@ -180,6 +183,68 @@ class SchedulerTest {
         });
         assertThat(outer.join()).isEqualTo("ran");
         scheduler.releasePoller();
+    }
+
+    @Test
+    void aSystemThreadOvertakesABacklog() throws InterruptedException {
+        Scheduler scheduler = scheduler(1, 0);
+        AtomicBoolean hasRun = new AtomicBoolean();
+        // Without slots, the backlog never moves.
+        scheduler.start("ordinary", () -> hasRun.set(true));
+        Priority.SYSTEM.call(() -> scheduler.start("system", () -> {})).join();
+        assertThat(hasRun).isFalse();
+    }
+
+    @Test
+    void threadsThatOneEventLoopStartsSpreadOverAllShards() throws InterruptedException {
+        Scheduler scheduler = scheduler(8, 16);
+        Set<Shard> used = ConcurrentHashMap.newKeySet();
+        CountDownLatch ended = new CountDownLatch(2_000);
+        Runnable handler =
+                () -> {
+                    used.add(((Carrier) jdk.currentCarrier()).shard);
+                    ended.countDown();
+                };
+        pollerOf(scheduler)
+                .execute(() -> {
+                    for (int i = 0; i < 2_000; i++) {
+                        scheduler.start("handler", handler);
+                    }
+                });
+        ended.await();
+        assertThat(used).hasSize(6);
+        scheduler.releasePoller();
+    }
+
+    @Test
+    void aLoopIsMeteredAlsoIfItNeverParks() throws InterruptedException {
+        CpuMeter meter = new CpuMeter();
+        scheduler(4, 4)
+                .startUrgent(
+                        "loop",
+                        meter,
+                        () -> {
+                            while (meter.nanos() < 1_000_000) {
+                                Thread.onSpinWait();
+                            }
+                        })
+                .join();
+        assertThat(meter.nanos()).isGreaterThanOrEqualTo(1_000_000);
+    }
+
+    @Test
+    void aThreadThatInheritsTheSchedulerRunsBesideItsCreator() {
+        CompletableFuture<Priority> inner = new CompletableFuture<>();
+        CompletableFuture<Priority> outer = new CompletableFuture<>();
+        Runnable creator =
+                () -> {
+                    Thread.startVirtualThread(() -> inner.complete(Priority.current()));
+                    inner.join();
+                    outer.complete(Priority.current());
+                };
+        scheduler(4, 4).start("creator", () -> Priority.BULK.run(creator));
+        assertThat(outer.join()).isEqualTo(Priority.BULK);
+        assertThat(inner.join()).isEqualTo(Priority.FOREGROUND);
     }
 
     @Test

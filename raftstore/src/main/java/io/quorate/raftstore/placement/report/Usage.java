@@ -11,7 +11,7 @@ import io.quorate.common.codec.OneByte;
 /// @param disk the recent use of its storage, by reads or by applying entries, whichever is greater
 /// @param recent of its scarcest resource, including what other processes take of its processors
 /// @param sustained likewise
-/// @param ofLeaders the sustained use of what moves with leaders: its own processor time and disk reads
+/// @param ofLeaders the sustained use of what moves with leaders: its own processor time, its busiest event loop or Raft loop, and disk reads
 /// @param isShort whether it has been short of capacity for ten rounds
 /// @param hasAmpleRoom whether its disk has room for more than its share of replicas
 /// @param meanLoad [Greeting.Stats#load] over the last 30 rounds, rounded up

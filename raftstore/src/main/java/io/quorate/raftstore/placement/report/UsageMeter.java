@@ -3,7 +3,9 @@ package io.quorate.raftstore.placement.report;
 import io.quorate.common.env.usage.ResourceUse;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Turns one reading per round into a node's [Usage]. Rounds before the first count as idle. Owned by one thread.
@@ -18,22 +20,39 @@ public final class UsageMeter {
     /// On a host that others keep busy, a node that uses less than this percentage has nothing worth moving.
     private static final int OWN_USE_MIN = 20;
 
+    /// The loops that every request passes, by whether their work moves with leaders. Each can use one processor at most.
+    private static final Pattern LEADER_LOOPS = Pattern.compile("(client-io|peer-io|raft)-\\d+");
+
+    private static final Pattern REPLICA_LOOPS = Pattern.compile("raft-apply-\\d+|raft-log");
+
     /// Newest first.
     private final Deque<Sample> samples = new ArrayDeque<>();
 
     private @Nullable Reading last;
 
     /// @param applyNanos for how long an applier has been busy so far
+    /// @param loopNanos the CPU time so far of each loop, by its name
     /// @param statements of SQL clients so far
     /// @param load as [Greeting.Stats#load]
     public record Reading(
-            long atNanos, ResourceUse machine, long applyNanos, long statements, long load) {}
+            long atNanos,
+            ResourceUse machine,
+            long applyNanos,
+            Map<String, Long> loopNanos,
+            long statements,
+            long load) {}
 
     /// Uses are in percent, the others per second.
     private record Sample(
-            double cpu, double hostCpu, double reads, double apply, double statements, long load) {
+            double cpu,
+            double hostCpu,
+            double loop,
+            double reads,
+            double apply,
+            double statements,
+            long load) {
         double ofLeaders() {
-            return Math.max(cpu, reads);
+            return Math.max(Math.max(cpu, loop), reads);
         }
 
         double disk() {
@@ -41,7 +60,7 @@ public final class UsageMeter {
         }
 
         double own() {
-            return Math.max(cpu, disk());
+            return Math.max(ofLeaders(), disk());
         }
 
         double scarcest() {
@@ -86,10 +105,24 @@ public final class UsageMeter {
         return new Sample(
                 percent(machine.cpuNanos() - before.machine().cpuNanos(), capacityNanos),
                 100 * machine.hostCpu(),
+                percent(busiestNanos(LEADER_LOOPS, before, now), nanos),
                 percent(machine.diskReadNanos() - before.machine().diskReadNanos(), capacityNanos),
-                percent(now.applyNanos() - before.applyNanos(), nanos),
+                percent(
+                        Math.max(
+                                now.applyNanos() - before.applyNanos(),
+                                busiestNanos(REPLICA_LOOPS, before, now)),
+                        nanos),
                 (double) (now.statements() - before.statements()) * NANOS_PER_SECOND / nanos,
                 now.load());
+    }
+
+    private static long busiestNanos(Pattern names, Reading before, Reading now) {
+        return now.loopNanos().entrySet().stream()
+                .filter(loop -> names.matcher(loop.getKey()).matches())
+                .mapToLong(loop ->
+                        loop.getValue() - before.loopNanos().getOrDefault(loop.getKey(), 0L))
+                .max()
+                .orElse(0);
     }
 
     private static double percent(long usedNanos, double capacityNanos) {

@@ -38,9 +38,15 @@ public final class Latches {
         private int awaited;
 
         private boolean released;
+        private volatile boolean isBlocking;
 
         private Holding(int keysMax) {
             keys = new ArrayList<>(keysMax);
+        }
+
+        /// Whether another command has queued up behind it. Takes no lock.
+        public boolean isBlocking() {
+            return isBlocking;
         }
 
         public boolean isFirst() {
@@ -101,6 +107,9 @@ public final class Latches {
                 if (holder == holding || holder != null && !queue(key, holding)) {
                     continue; // met before
                 }
+                if (holder != null) {
+                    holder.isBlocking = true;
+                }
                 holding.keys.add(key);
             }
             if (holding.awaited == 0) {
@@ -140,6 +149,9 @@ public final class Latches {
                 } else {
                     Holding next = queue.remove();
                     holders.put(key, next);
+                    if (!queue.isEmpty()) {
+                        next.isBlocking = true;
+                    }
                     if (--next.awaited == 0) {
                         next.turn.complete(true);
                     }

@@ -18,6 +18,20 @@ class LatchesTest {
     private static final ByteSlice B = ByteSlice.utf8("b");
 
     @Test
+    void aHolderKnowsWhetherItBlocksOthers() {
+        Latches latches = new Latches();
+        Latches.Holding first = latches.enqueue(List.of(A, A, B));
+        assertThat(first.isBlocking()).isFalse();
+        Latches.Holding second = latches.enqueue(List.of(B));
+        Latches.Holding third = latches.enqueue(List.of(B));
+        assertThat(first.isBlocking()).isTrue();
+        first.release();
+        assertThat(second.isBlocking()).isTrue();
+        second.release();
+        assertThat(third.isBlocking()).isFalse();
+    }
+
+    @Test
     void keyIsGivenInTheOrderOfAsking() {
         try (SimWorld world = new SimWorld(1)) {
             Env env = world.env();

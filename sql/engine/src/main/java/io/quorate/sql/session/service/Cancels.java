@@ -1,6 +1,7 @@
 package io.quorate.sql.session.service;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import java.util.concurrent.locks.ReentrantLock;
@@ -41,7 +42,7 @@ public final class Cancels {
     /// Carries out a request, which cancels that came before it do not concern.
     public <T> T attend(Supplier<T> request) {
         try {
-            return fresh().call(env, request);
+            return Demotion.watch(() -> fresh().call(env, request));
         } finally {
             limit(0);
         }

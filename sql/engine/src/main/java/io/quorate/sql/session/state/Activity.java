@@ -1,6 +1,7 @@
 package io.quorate.sql.session.state;
 
 import io.quorate.common.env.Clock;
+import io.quorate.common.env.Demotion;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.activity.SessionActivity.State;
@@ -56,6 +57,7 @@ public final class Activity {
     /// A statement begins to run, or goes on. Those of a routine count as part of the client's.
     public void runs(String text) {
         if (!isInRoutine.getAsBoolean()) {
+            Demotion.reset();
             startTimeout();
             receives(text);
         }

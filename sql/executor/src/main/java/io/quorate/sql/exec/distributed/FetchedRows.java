@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.Priority;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.spill.RowSource;
@@ -71,7 +72,9 @@ final class FetchedRows implements RowSource {
         for (int tries = 1; tries <= UNANSWERED_MAX; tries++) {
             Cancellation.check();
             CallResult<StageReply> result =
-                    env.network().call(output.node(), StageWire.SERVICE, request, CALL_NANOS);
+                    Priority.BULK.call(() ->
+                            env.network()
+                                    .call(output.node(), StageWire.SERVICE, request, CALL_NANOS));
             if (result instanceof CallResult.Answered<StageReply>(StageReply reply)) {
                 if (reply instanceof StageReply.Rows rows) {
                     return rows;

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.distributed;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Priority;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.memory.MemoryAccount;
@@ -110,7 +111,8 @@ final class HostedQuery {
             }
             Task task = new Task();
             tasks.put(request.task(), task);
-            env.tasks().start("stage task", () -> carryOut(task, request.assignment()));
+            Priority.BULK.start(
+                    env.tasks(), "stage task", () -> carryOut(task, request.assignment()));
             return task;
         } finally {
             lock.unlock();
