@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
@@ -32,6 +33,7 @@ class LongWorkSimTest {
 
     @BeforeEach
     void open() {
+        world.decline(Shortcut.LOCAL_BUILD);
         cluster.collectNoGarbage();
         cluster.tickEvery(1_000);
         assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
