@@ -8,17 +8,21 @@ import io.quorate.common.env.Shortcut;
 /// @param smallBytes a table up to this size is not worth tasks
 /// @param scanBytes the rows that one scan task reads
 /// @param roundBytes a round takes no further region once one node holds runs of this size
-/// @param loadBytes about what one load task writes, which becomes a region
+/// @param regionBytes about what a new region gets
 /// @param pageBytes one log entry
 record BuildSizes(
-        long smallBytes, long scanBytes, long roundBytes, long loadBytes, long pageBytes) {
+        long smallBytes, long scanBytes, long roundBytes, long regionBytes, long pageBytes) {
     /// What a version takes in a region besides its key and value.
     private static final int VERSION_BYTES = 24;
 
-    private static final int SAMPLES_PER_LOAD = 64;
+    private static final int SAMPLES_PER_REGION = 256;
+    private static final long LOAD_BYTES_MIN = 32 << 20;
+
+    /// Several blocks, since the two at the ends of a task's range are read partly in vain.
+    private static final long LOAD_BYTES_PER_RUN = 256 << 10;
 
     /// Gives the small tables of simulations several tasks, rounds and pages.
-    private static final BuildSizes TINY = new BuildSizes(0, 2 << 10, 256, 16 << 10, 1 << 10);
+    private static final BuildSizes TINY = new BuildSizes(0, 2 << 10, 1 << 10, 8 << 10, 1 << 10);
 
     static BuildSizes of(BuildNode node, boolean isConcurrent) {
         if (!node.env().allows(Shortcut.LOCAL_BUILD)) {
@@ -27,16 +31,23 @@ record BuildSizes(
         long regionBytes = Math.min(1L << 30, node.loader().regionBytesMax());
         // A writer of one of a page's keys waits for the whole page.
         long pageBytes = isConcurrent ? 192 << 10 : Math.min(7 << 20, regionBytes / 8);
-        return new BuildSizes(1 << 20, 256 << 20, 4L << 30, regionBytes / 2, pageBytes);
+        return new BuildSizes(1 << 20, 128 << 20, 4L << 30, regionBytes / 2, pageBytes);
     }
 
-    /// The unit of `loadBytes`, `pageBytes` and [#sampleBytes].
+    /// The unit of `regionBytes`, `pageBytes` and [#sampleBytes].
     static long storedBytes(ByteSlice key, ByteSlice value) {
         return (long) VERSION_BYTES + key.length() + value.length();
     }
 
     /// The distance between the samples of a run.
     int sampleBytes() {
-        return (int) Math.max(1, loadBytes / SAMPLES_PER_LOAD);
+        return (int) Math.max(1, regionBytes / SAMPLES_PER_REGION);
+    }
+
+    /// How many load tasks share a new region of so many bytes.
+    int loadsFor(long bytes, int runs) {
+        long loadBytes = Math.max(LOAD_BYTES_MIN, runs * LOAD_BYTES_PER_RUN);
+        return (int)
+                Math.max(1, Math.ceilDiv(bytes, Math.min(loadBytes, Math.ceilDiv(regionBytes, 2))));
     }
 }

@@ -60,7 +60,7 @@ final class LoadPhase {
         if (build.mapping().isRewrite()) {
             indexes.addFirst(target.table().primary());
         }
-        List<List<KeyRange>> ranges = indexes.stream().map(this::cut).toList();
+        List<List<KeyRange>> ranges = indexes.stream().map(this::split).toList();
         regionsPerRange =
                 (double) scans.regions() / Math.max(1, ranges.stream().mapToInt(List::size).sum());
         for (int i = 0; i < indexes.size(); i++) {
@@ -68,7 +68,8 @@ final class LoadPhase {
         }
     }
 
-    private List<KeyRange> cut(IndexDescriptor index) {
+    /// Splits regions for an index, and returns the ranges of its tasks, one from each region in turn.
+    private List<KeyRange> split(IndexDescriptor index) {
         KeyRange whole = Keys.ofIndex(target.table(), index);
         List<ScanTask.Run> runs = scans.runsIn(whole);
         if (runs.isEmpty()) {
@@ -76,28 +77,33 @@ final class LoadPhase {
         }
         List<ByteSlice> samples =
                 runs.stream().flatMap(run -> run.samples().stream()).sorted().toList();
-        long count =
-                Math.ceilDiv(
-                        (long) samples.size() * build.sizes().sampleBytes(),
-                        build.sizes().loadBytes());
-        List<KeyRange> ranges = new ArrayList<>();
-        ByteSlice from = Collections.min(runs.stream().map(run -> run.range().start()).toList());
+        long bytes = (long) samples.size() * build.sizes().sampleBytes();
+        int regions = (int) Math.max(1, Math.ceilDiv(bytes, build.sizes().regionBytes()));
+        int loads = build.sizes().loadsFor(bytes / regions, runs.size());
+        List<ByteSlice> bounds = new ArrayList<>();
+        bounds.add(Collections.min(runs.stream().map(run -> run.range().start()).toList()));
+        int count = regions * loads;
         for (long i = 1; i < count; i++) {
-            ByteSlice splitter = samples.get((int) (i * samples.size() / count));
-            if (!splitter.equals(from)) {
-                ranges.add(new KeyRange(from, splitter));
-                from = splitter;
+            bounds.add(samples.get((int) (i * samples.size() / count)));
+        }
+        bounds.add(Check.present(whole.end(), "an index has an end"));
+        // Also at the first key: a region that the load overfilled would be scanned for its split.
+        for (int i = 0; i < count && bytes >= build.sizes().regionBytes() / 4; i += loads) {
+            Cancellation.check();
+            build.node().loader().splitAhead(bounds.get(i));
+        }
+        List<KeyRange> ranges = new ArrayList<>();
+        for (int part = 0; part < loads; part++) {
+            for (int i = part; i < count; i += loads) {
+                ranges.add(new KeyRange(bounds.get(i), bounds.get(i + 1)));
             }
         }
-        ranges.add(new KeyRange(from, whole.end()));
+        ranges.removeIf(KeyRange::isEmpty);
         return ranges;
     }
 
     private void load(IndexDescriptor index, List<KeyRange> ranges) {
-        for (int i = 1; i < ranges.size(); i++) {
-            Cancellation.check();
-            build.node().loader().splitAhead(ranges.get(i).start());
-        }
+
         waiting.addAll(ranges);
         while (!waiting.isEmpty()) {
             for (int i = 0; i < build.window(); i++) {

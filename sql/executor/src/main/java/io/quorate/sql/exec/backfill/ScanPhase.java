@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /// The first half of a round: has the leaders of the next regions scan them until the round is full, and keeps track of
 /// their runs.
 final class ScanPhase {
-    /// A load task may hold a block from each scan.
+    /// A load task may hold a block from each scan, and the coordinator holds all samples.
     private static final long MERGE_BYTES_MAX = 32 << 20;
 
     private final BuildJob build;
@@ -47,10 +47,10 @@ final class ScanPhase {
     /// Returns the key at which the next round begins.
     ByteSlice run() {
         build.progress().add(BuildProgress.SCANNING, 0);
-        // The scans that are under way when the round gets full may add as much again.
+        // The scans that are under way when the round gets full add to it.
         long window =
                 Math.clamp(
-                        build.sizes().roundBytes() / build.sizes().loadBytes() * build.nodes() / 2,
+                        build.sizes().roundBytes() / build.sizes().regionBytes() * build.nodes(),
                         1,
                         build.window());
         for (long i = 0; i < window; i++) {
@@ -148,6 +148,9 @@ final class ScanPhase {
                         output.runs().stream().mapToLong(ScanTask.Run::bytes).sum(),
                         Long::sum);
         mergeBytes += output.runs().stream().mapToInt(ScanTask.Run::blockBytesMax).max().orElse(0);
+        for (ScanTask.Run run : output.runs()) {
+            mergeBytes += run.samples().stream().mapToLong(ByteSlice::length).sum();
+        }
         long fileBytesMax = build.limits().fileQuota().bytesMax();
         isFull |=
                 held >= build.sizes().roundBytes()

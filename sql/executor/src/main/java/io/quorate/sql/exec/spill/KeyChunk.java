@@ -11,9 +11,10 @@ import java.util.Deque;
 /// It sorts `long`s that hold six bytes of a key and the entry's number, and then each group of ties by the next six.
 final class KeyChunk {
     /// What an entry takes besides its bytes, until the chunk is sorted.
-    static final int ENTRY_BYTES = 20;
+    static final int ENTRY_BYTES = 24;
 
     private static final int DIGIT_BYTES = 6;
+    private static final int RADIX_COUNT_MIN = 256;
     private static final int NUMBER_BITS = 16;
     private static final int NUMBER_MASK = (1 << NUMBER_BITS) - 1;
 
@@ -55,7 +56,7 @@ final class KeyChunk {
         long[] order = new long[count];
         Arrays.setAll(order, number -> number);
         Deque<Ties> unsorted = new ArrayDeque<>();
-        unsorted.push(new Ties(0, count, sharedBytes));
+        unsorted.push(new Ties(0, count, commonBytes()));
         while (!unsorted.isEmpty()) {
             sort(order, unsorted.pop(), unsorted);
         }
@@ -74,6 +75,25 @@ final class KeyChunk {
         return block.intoSlice();
     }
 
+    /// The length of the prefix that all its keys have, such as the leading zeros of numbers.
+    private int commonBytes() {
+        byte[] bytes = entries.backingArray();
+        int first = keyStart(0);
+        int common = keyLengths[0];
+        for (int number = 1; number < count && common > sharedBytes; number++) {
+            int start = keyStart(number);
+            common = Math.min(common, keyLengths[number]);
+            int mismatch =
+                    Arrays.mismatch(bytes, first, first + common, bytes, start, start + common);
+            common = mismatch < 0 ? common : mismatch;
+        }
+        return common;
+    }
+
+    private int keyStart(int number) {
+        return starts[number] + ByteWriter.varLongBytes(keyLengths[number]);
+    }
+
     private void sort(long[] order, Ties ties, Deque<Ties> unsorted) {
         boolean hasBytes = false;
         for (int i = ties.from(); i < ties.to() && !hasBytes; i++) {
@@ -85,7 +105,11 @@ final class KeyChunk {
             long digit = hasBytes ? digitOf(number, ties.depth()) : keyLengths[number];
             order[i] = ((digit << NUMBER_BITS) | number) ^ Long.MIN_VALUE;
         }
-        Arrays.sort(order, ties.from(), ties.to());
+        if (ties.to() - ties.from() < RADIX_COUNT_MIN) {
+            Arrays.sort(order, ties.from(), ties.to());
+        } else {
+            radixSort(order, ties.from(), ties.to());
+        }
         int first = ties.from();
         for (int i = first + 1; hasBytes && i <= ties.to(); i++) {
             if (i == ties.to() || (order[i] ^ order[first]) >>> NUMBER_BITS != 0) {
@@ -97,9 +121,43 @@ final class KeyChunk {
         }
     }
 
+    /// Makes a stable pass for each byte in which the digits differ, from the last one. The numbers ascend already.
+    private static void radixSort(long[] order, int from, int to) {
+        long differing = 0;
+        boolean isSorted = true;
+        for (int i = from + 1; i < to; i++) {
+            differing |= order[i] ^ order[from];
+            isSorted &= order[i - 1] < order[i];
+        }
+        if (isSorted) {
+            return;
+        }
+        long[] moved = new long[to - from];
+        for (int shift = NUMBER_BITS; shift < Long.SIZE; shift += Byte.SIZE) {
+            if (((differing >>> shift) & 0xff) == 0) {
+                continue;
+            }
+            int[] places = new int[257];
+            for (int i = from; i < to; i++) {
+                places[byteOf(order[i], shift) + 1]++;
+            }
+            for (int i = 1; i < places.length; i++) {
+                places[i] += places[i - 1];
+            }
+            for (int i = from; i < to; i++) {
+                moved[places[byteOf(order[i], shift)]++] = order[i];
+            }
+            System.arraycopy(moved, 0, order, from, moved.length);
+        }
+    }
+
+    private static int byteOf(long signed, int shift) {
+        return (int) ((signed ^ Long.MIN_VALUE) >>> shift) & 0xff;
+    }
+
     private long digitOf(int number, int depth) {
         int length = keyLengths[number];
-        int start = starts[number] + ByteWriter.varLongBytes(length);
+        int start = keyStart(number);
         byte[] bytes = entries.backingArray();
         long digit = 0;
         for (int i = depth; i < depth + DIGIT_BYTES; i++) {
