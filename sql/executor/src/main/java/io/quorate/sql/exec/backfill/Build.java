@@ -107,7 +107,9 @@ final class Build {
         boolean isConcurrent = owner instanceof BuildOwner.Concurrent;
         int regionsMax =
                 isConcurrent
-                        ? Math.max(nodes, Math.ceilDiv(regions.size(), CONCURRENT_ROUNDS))
+                        ? Math.max(
+                                nodes * node.processors(),
+                                Math.ceilDiv(regions.size(), CONCURRENT_ROUNDS))
                         : Integer.MAX_VALUE;
         BuildJob build =
                 new BuildJob(
