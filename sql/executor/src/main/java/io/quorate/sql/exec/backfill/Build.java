@@ -145,7 +145,7 @@ final class Build {
                             case BuildOwner.Exclusive exclusive -> exclusive.newSink(workspace);
                             case BuildOwner.Concurrent concurrent ->
                                     new RoundPages(
-                                            node.loader(),
+                                            node,
                                             reader.readTimestamp(),
                                             true,
                                             sizes.pageBytes(),

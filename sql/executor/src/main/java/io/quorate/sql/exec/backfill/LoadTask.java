@@ -86,7 +86,7 @@ record LoadTask(
                             Keys.INDEX_PREFIX_BYTES);
             RoundPages pages =
                     new RoundPages(
-                            node.loader(),
+                            node,
                             task.start(),
                             task.isShared(),
                             task.pageBytes(),

@@ -7,14 +7,13 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.load.KeySink;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.PageLoader;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Loads pages one at a time, under the start timestamp of a round. The same keys always give the same pages.
 final class RoundPages implements KeySink {
-    private final PageLoader loader;
+    private final BuildNode node;
     private final Timestamp start;
     private final boolean isShared;
     private final long pageBytes;
@@ -25,12 +24,12 @@ final class RoundPages implements KeySink {
     /// @param isShared whether transactions write among the keys
     /// @param refused told after each page: the entries that writers have touched, or else a duplicate
     RoundPages(
-            PageLoader loader,
+            BuildNode node,
             Timestamp start,
             boolean isShared,
             long pageBytes,
             Consumer<List<KeyValue>> refused) {
-        this.loader = loader;
+        this.node = node;
         this.start = start;
         this.isShared = isShared;
         this.pageBytes = pageBytes;
@@ -59,11 +58,12 @@ final class RoundPages implements KeySink {
         }
         Cancellation.check();
         if (isShared) {
-            refused.accept(loader.backfill(full, start));
+            refused.accept(node.loader().backfill(full, start));
         } else {
-            KeyValue duplicate = loader.load(full, start);
+            KeyValue duplicate = node.loader().load(full, start);
             refused.accept(duplicate == null ? List.of() : List.of(duplicate));
         }
+        node.env().metrics().counter("quorate_sql_build_pages_total").increment();
     }
 
     @Override

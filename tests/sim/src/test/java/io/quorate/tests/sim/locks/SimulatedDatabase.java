@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimMachine;
@@ -43,6 +44,11 @@ public final class SimulatedDatabase implements Interleaving.Database, AutoClose
                         ? Cluster.withoutCollector(world, SplitConfig.STANDARD, this::started)
                         : new Cluster(world, this::started);
         awaitOpen();
+    }
+
+    /// Makes the nodes always decline a shortcut.
+    public void decline(Shortcut shortcut) {
+        world.decline(shortcut);
     }
 
     private void started(Cluster.Node node) {

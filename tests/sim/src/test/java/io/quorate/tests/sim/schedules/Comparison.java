@@ -1,5 +1,6 @@
 package io.quorate.tests.sim.schedules;
 
+import io.quorate.common.env.Shortcut;
 import io.quorate.tests.sim.locks.SimulatedDatabase;
 import io.quorate.tests.sim.schedules.History.Event;
 import java.util.List;
@@ -121,6 +122,9 @@ final class Comparison implements AutoCloseable {
             postgres.install(schema);
             oracle = new Oracle(postgres);
             cluster = new SimulatedDatabase(clusterSeed);
+            if (clusterSeed % 2 == 1) {
+                cluster.decline(Shortcut.LOCAL_BUILD);
+            }
             quorate = new Runner(cluster);
             quorate.install(schema);
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Index builds and rewrites as tasks on the leaders of a table with six regions.
 class DistributedBuildTest {
     private static final String SCANNED = "quorate_sql_build_scanned_rows_total";
-    private static final String TASKS = "quorate_sql_job_tasks_total";
+    private static final String PAGES = "quorate_sql_build_pages_total";
     private static final String FILES = "quorate_sql_temporary_files";
     private static final String CHECK = "ADMIN CHECK TABLE t; SELECT count(*) FROM t";
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -119,17 +119,14 @@ class DistributedBuildTest {
         assertThat(b.query(CHECK)).isEqualTo("300");
     }
 
-    /// The first round has 50 rows, and its load task is stopped between two of its pages.
+    /// A load task is stopped between two of its pages.
     @ParameterizedTest
     @ValueSource(strings = {"CREATE UNIQUE INDEX ON t (v)", "ALTER TABLE t DROP CONSTRAINT t_pkey"})
     void aFrozenTaskIsNoDuplicateAndResurrectsNothing(String statement) {
         fill(true);
         a.run("ALTER TABLE t TRANSFER LEADER TO 3");
         Promise<String> build = a.start(statement);
-        await(() -> sum(SCANNED) == 50);
-        long tasks = cluster.metric(3, TASKS);
-        await(() -> cluster.metric(3, TASKS) > tasks);
-        cluster.world.runFor(Duration.ofMillis(1));
+        await(() -> cluster.metric(3, PAGES) > 0);
         cluster.machine(3).pause();
         assertThat(cluster.within(LIMIT, build)).isEmpty();
         assertThat(b.query(CHECK)).isEqualTo("300");
