@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// The commit timestamp lies after every read of the region even where no query can see the keys yet: an incremental
 /// backup would miss a version that appeared below the previous backup's timestamp.
 public final class LoadCommand implements WriteCommand {
+    private static final int LOOKUP_KEYS = 256;
+
     private final RegionRequest.Load request;
     private final List<ByteSlice> keys;
     private final Timestamp commit;
@@ -81,7 +83,10 @@ public final class LoadCommand implements WriteCommand {
 
     @Override
     public Outcome evaluate(MvccReader reader) {
-        boolean isFree = !request.isShared() && !reader.hasRecordsIn(request.page().range());
+        boolean isFree =
+                !request.isShared()
+                        && (!reader.hasRecordsIn(request.page().range())
+                                || (format != null && hasOnlyNewKeys(reader)));
         List<KeyValue> refused = new ArrayList<>();
         // A file would overwrite a newest version instead of moving it to the history.
         try (LoadedVersions versions =
@@ -106,6 +111,22 @@ public final class LoadCommand implements WriteCommand {
             Check.that(rows.key().equals(request.page().last()), "a page ends with its last key");
             return versions.with(new RegionReply.Loaded(null, refused));
         }
+    }
+
+    /// The later rounds of an index build load their keys among those of earlier ones.
+    private boolean hasOnlyNewKeys(MvccReader reader) {
+        List<ByteSlice> batch = new ArrayList<>();
+        for (LoadPage.Cursor rows = request.page().cursor(); rows.next(); ) {
+            Cancellation.step();
+            if (batch.size() == LOOKUP_KEYS) {
+                if (reader.hasChangeOfAny(batch)) {
+                    return false;
+                }
+                batch.clear();
+            }
+            batch.add(rows.key());
+        }
+        return !reader.hasChangeOfAny(batch);
     }
 
     private boolean isTaken(MvccReader reader, ByteSlice key) {

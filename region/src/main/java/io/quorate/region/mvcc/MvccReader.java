@@ -271,6 +271,11 @@ public final class MvccReader implements AutoCloseable {
         return snapshot.usesSections();
     }
 
+    /// Whether any of the keys, which are read together, has a PUT or DELETE.
+    public boolean hasChangeOfAny(List<ByteSlice> keys) {
+        return records.newestChanges(keys).stream().anyMatch(change -> change != null);
+    }
+
     /// Whether any key of a range has a commit or rollback record.
     public boolean hasRecordsIn(KeyRange keys) {
         KeyRange bounds = FamilyRanges.of(Family.WRITE, keys);

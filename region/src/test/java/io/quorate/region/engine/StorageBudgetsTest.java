@@ -218,6 +218,35 @@ class StorageBudgetsTest {
         assertGrowsAtMost(sweeps, 2);
     }
 
+    @Test
+    void aPageAmongOtherKeysIsAFileUnlessOneOfItsOwnExists() {
+        try (Table table = new Table("interleaved", true)) {
+            table.write(IntStream.range(0, 1_000).map(i -> 2 * i), 600, Origin.BULK_LOAD);
+            for (int last : List.of(1_998, 1_999)) {
+                LoadPage.Builder page = new LoadPage.Builder();
+                IntStream.range(0, 1_000)
+                        .forEach(i ->
+                                page.add(
+                                        key(Math.min(2 * i + 1, last)),
+                                        ByteSlice.wrap(new byte[600])));
+                RegionRequest.Load load =
+                        new RegionRequest.Load(null, page.take(), table.now(), false);
+                LoadCommand command =
+                        new LoadCommand(
+                                load,
+                                LoadCommand.keysOf(load),
+                                table.now(),
+                                table.engine.sstFormat());
+                table.count(snapshot ->
+                        assertThat(table.evaluate(command, snapshot).files() != null)
+                                .isEqualTo(last == 1_999));
+                table.apply(command);
+                table.count(snapshot ->
+                        assertThat(rows(snapshot)).hasSize(last == 1_999 ? 2_000 : 1_000));
+            }
+        }
+    }
+
     private static void assertGrowsAtMost(List<Work> pair, double factor) {
         assertThat(pair.getLast().operations())
                 .as("%s", pair)
