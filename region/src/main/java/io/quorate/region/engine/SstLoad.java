@@ -56,7 +56,8 @@ final class SstLoad implements BulkLoad {
             append(family, key, value);
             return;
         }
-        batch.put(family, key, value);
+        // Copies: a slice would keep its whole chunk of the snapshot on the heap.
+        batch.put(family, ByteSlice.wrap(key.toByteArray()), ByteSlice.wrap(value.toByteArray()));
         bytes += (long) key.length() + value.length();
         if (bytes > BATCH_BYTES_MAX) {
             small = null;

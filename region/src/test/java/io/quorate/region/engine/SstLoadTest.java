@@ -9,6 +9,7 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,24 @@ class SstLoadTest {
             assertThat(engine.estimateBytes(Family.WRITE, key(KEYS), null))
                     .as("before compression")
                     .isBetween(half * 9 / 10, half * 11 / 10);
+        }
+    }
+
+    @Test
+    void aLoadKeepsNoPartOfItsInput() {
+        try (RocksEngine engine = RocksEngine.open(directory, 64 << 20);
+                BulkLoad load = engine.bulkLoad()) {
+            byte[] chunk = ByteSlice.utf8("keyvalue").toByteArray();
+            load.put(
+                    Family.WRITE,
+                    ByteSlice.wrap(chunk).slice(0, 3),
+                    ByteSlice.wrap(chunk).slice(3));
+            Arrays.fill(chunk, (byte) 0);
+            load.finish();
+            try (EngineSnapshot now = engine.snapshot()) {
+                assertThat(now.get(Family.WRITE, ByteSlice.utf8("key")))
+                        .isEqualTo(ByteSlice.utf8("value"));
+            }
         }
     }
 
