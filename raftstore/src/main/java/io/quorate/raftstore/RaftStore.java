@@ -611,8 +611,8 @@ public final class RaftStore implements Closeable {
     }
 
     /// Sends a probe through every thread that groups need.
-    private void probe(Runnable whenThrough) {
-        threads.probe(config.supportTimes().askNanos(), whenThrough);
+    private void probe(Consumer<String> whenThrough) {
+        threads.probe(config.supportTimes().givenNanos(), whenThrough);
     }
 
     private void forget(Replica replica) {

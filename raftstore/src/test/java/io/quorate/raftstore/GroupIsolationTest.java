@@ -77,6 +77,18 @@ class GroupIsolationTest {
     }
 
     @Test
+    void oneSlowReadOfAnApplierCostsNoLease() {
+        try (ObservedStores stores = new ObservedStores(CONFIG, 3, GROUPS)) {
+            long term = stores.group(1, BULK).status().term();
+            Promise<Boolean> release = block(stores, SMALL, 1);
+            stores.world.runFor(Duration.ofMillis(2_200));
+            release.complete(true);
+            stores.world.runFor(Duration.ofSeconds(3));
+            assertThat(stores.group(2, BULK).status().term()).isEqualTo(term);
+        }
+    }
+
+    @Test
     void anApplierThatIsOnlyBehindKeepsTheLeases() {
         List<GroupId> groups = ObservedStores.groups(40, 1);
         try (ObservedStores stores = new ObservedStores(CONFIG, 3, groups)) {

@@ -155,7 +155,7 @@ public final class Applier {
     /// Passes the probe at once, or after the current step if that is older than the limit.
     void probe(Probe probe, long limitNanos) {
         if (busy.stepNanos(env.clock().nanos()) < limitNanos) {
-            probe.pass();
+            probe.pass(name);
         } else {
             probes.add(probe);
             mailbox.post(new Event.Probed());
@@ -210,7 +210,7 @@ public final class Applier {
     private void beginStep() {
         busy.beginStep(env.clock().nanos());
         for (Probe probe = probes.poll(); probe != null; probe = probes.poll()) {
-            probe.pass();
+            probe.pass(name);
         }
     }
 

@@ -258,7 +258,7 @@ public final class LogWriter {
             log.writeSyncedMark();
             lastSyncNanos = env.clock().nanos();
         }
-        probes.forEach(Probe::pass);
+        probes.forEach(probe -> probe.pass("raft-log"));
         probes.clear();
     }
 }

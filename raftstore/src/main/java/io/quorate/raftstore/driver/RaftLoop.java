@@ -273,7 +273,7 @@ public final class RaftLoop {
                     touched(replica);
                 }
             }
-            case LoopEvent.Probed(Probe probe) -> probe.pass();
+            case LoopEvent.Probed(Probe probe) -> probe.pass("raft");
             case LoopEvent.ProgressAsked asked ->
                     asked.promise()
                             .complete(replicas.values().stream().map(Replica::progress).toList());

@@ -99,7 +99,7 @@ public final class StoreThreads {
     ///
     /// @param stepNanosMax an applier is waited for if its current step is older. Slow work can block the storage engine,
     ///     so beside that it has as much time as a worker
-    public void probe(long stepNanosMax, Runnable whenThrough) {
+    public void probe(long stepNanosMax, Consumer<String> whenThrough) {
         Probe probe = new Probe(3 + loops.size() + appliers.size(), whenThrough);
         writer.probe(probe);
         readers.probe(probe);

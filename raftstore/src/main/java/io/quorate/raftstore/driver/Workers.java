@@ -139,7 +139,7 @@ final class Workers {
     private void passProbes() {
         Long oldest = runningSinceNanos.peek();
         if (oldest == null || env.clock().nanos() - oldest < STUCK_NANOS) {
-            probes.forEach(Probe::pass);
+            probes.forEach(probe -> probe.pass(name));
             probes.clear();
         }
     }

@@ -8,11 +8,14 @@ import io.quorate.common.env.Tasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps this store's support of others, and theirs for it, on a thread of its own. Before each time that
 /// it asks for support it sends a [Probe] round: a store in which something hangs does not ask, and so
 /// loses its leaders to others within the time that support lasts.
 public final class LivenessLoop {
+    private static final Logger log = LoggerFactory.getLogger(LivenessLoop.class);
     private static final int EVENTS_MAX = 1024;
 
     private final Env env;
@@ -20,7 +23,7 @@ public final class LivenessLoop {
     private final StoreLiveness liveness;
 
     /// Sends a probe through the store, which ends in calling what it is given.
-    private final Consumer<Runnable> prober;
+    private final Consumer<Consumer<String>> prober;
 
     private final Mailbox<Event> mailbox = new Mailbox<>();
     private boolean stopping;
@@ -31,7 +34,7 @@ public final class LivenessLoop {
     private sealed interface Event {
         record Received(long from, SupportMessage message) implements Event {}
 
-        record Through() implements Event {}
+        record Through(String lastThread) implements Event {}
 
         record Stop() implements Event {}
     }
@@ -43,7 +46,7 @@ public final class LivenessLoop {
             long life,
             boolean first,
             Runnable changed,
-            Consumer<Runnable> prober) {
+            Consumer<Consumer<String>> prober) {
         this.env = env;
         this.times = times;
         this.prober = prober;
@@ -105,6 +108,7 @@ public final class LivenessLoop {
         while (!stopping) {
             long now = env.clock().bootNanos();
             if (now - nextAsk >= 0) {
+                reportStall("raft-liveness", now - nextAsk);
                 beat(now);
                 nextAsk = now + times.askNanos();
             }
@@ -115,7 +119,8 @@ public final class LivenessLoop {
                 switch (event) {
                     case Event.Received(long from, SupportMessage message) ->
                             liveness.receive(from, message, env.clock().bootNanos());
-                    case Event.Through _ -> {
+                    case Event.Through(String lastThread) -> {
+                        reportStall(lastThread, env.clock().bootNanos() - probedNanos);
                         probing = false;
                         liveness.healthy(true);
                         liveness.ask(env.clock().bootNanos());
@@ -123,6 +128,15 @@ public final class LivenessLoop {
                     case Event.Stop _ -> stopping = true;
                 }
             }
+        }
+    }
+
+    private void reportStall(String thread, long nanos) {
+        if (nanos >= times.countedNanos()) {
+            log.warn(
+                    "a stall has cost this node its leases thread={} millis={}",
+                    thread,
+                    nanos / 1_000_000);
         }
     }
 
@@ -135,6 +149,6 @@ public final class LivenessLoop {
         }
         probing = true;
         probedNanos = now;
-        prober.accept(() -> mailbox.post(new Event.Through()));
+        prober.accept(thread -> mailbox.post(new Event.Through(thread)));
     }
 }
