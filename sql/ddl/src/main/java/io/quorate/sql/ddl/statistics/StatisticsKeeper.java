@@ -223,7 +223,7 @@ public final class StatisticsKeeper implements JobSource {
             changes.sum(isShared ? nodes.get() : List.of(env.node()), catalog)
                     .forEach((oid, rows) -> {
                         TableDescriptor table = catalog.table(oid);
-                        if (table != null && isDue(table, rows)) {
+                        if (table != null && !table.writesBlocked() && isDue(table, rows)) {
                             due.add(new Due("analyze " + oid, () -> analyzeIfUnchanged(table)));
                         }
                     });

@@ -46,7 +46,7 @@ public final class TableSampler {
     /// @param directBytesMax a table up to this size needs no tasks
     /// @param wholeBytesMax a table up to this size is read whole; more than all windows together
     public record Limits(long directBytesMax, long wholeBytesMax, int windows, long windowBytes) {
-        public static final Limits STANDARD = new Limits(64 << 20, 2L << 30, 256, 2 << 20);
+        public static final Limits STANDARD = new Limits(64 << 20, 512 << 20, 128, 1 << 20);
     }
 
     /// A region's part of the table.
