@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Bulk statements on three processes and on PostgreSQL with two synchronous standbys, in turn: COPY into a new table, an
+# Bulk statements on three processes and on PostgreSQL with two synchronous standbys, in turn: COPY into a new table, ANALYZE, an
 # UPDATE of a tenth of its rows, CREATE INDEX, and the latency of 100 transactions a second on another table beside a
 # CREATE TABLE AS of three tenths. A round on a tenth of the rows warms up.
 #
@@ -45,6 +45,7 @@ print_row() { awk -v name="$1" -v ours="$2" -v theirs="$3" 'BEGIN { printf "| %s
 compare() { # name, function, its arguments after the port
   local ours
   settle
+  port=$(leading_port)
   "$2" "$port" "${@:3}"
   ours=$millis
   settle
@@ -56,6 +57,7 @@ round() { # table rows
   local table=$1 percentiles=() digest="select count(*), sum(account), sum(amount), sum(length(note)) from $1_copy"
   python3 bench/large/rows.py "$2" "$row_bytes" >"$work/rows"
   compare COPY load
+  compare ANALYZE run "analyze $table"
   compare UPDATE run "update $table set amount = amount + 1 where id <= $(($2 / 10))"
   compare "CREATE INDEX" run "create index on $table (account)"
   compare "CREATE TABLE AS" beside "create table ${table}_copy as select * from $table where id <= $(($2 * 3 / 10))"
@@ -66,7 +68,7 @@ round() { # table rows
 require_disk $((25 * rows * row_bytes))
 start_postgres
 start_quorate
-port=$((q_port + $(node_by_leaders max) - 1))
+port=$(leading_port)
 write_transaction busy 100000
 for each in "$port" "$pg_port"; do
   python3 bench/large/rows.py 100000 "$row_bytes" | load_table "$each" busy

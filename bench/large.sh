@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Does the time per row stay level, and memory within its budget, while a table grows tenfold? Three processes with 1 GiB heaps
-# and 128 MB of storage memory load a table, run transactions, build an index, run ANALYZE, take a backup and rebuild a
+# and 128 MB of storage memory load a table, run ANALYZE and transactions, build an index, take a backup and rebuild a
 # wiped node. They do so for a fiftieth of the rows, which warms them up, then for a tenth, then for all.
 #
 #   bench/large.sh                   5 GB in rows of 500 bytes, but at most 50 million rows
@@ -70,12 +70,12 @@ rebuild() { # node
 run_steps() { # table rows. Earlier tables stay, so a backup and a rebuild count their rows too
   local table=$1 table_rows=$2 port lost
   all_rows=$((all_rows + table_rows))
-  port=$((q_port + $(node_by_leaders max) - 1))
+  port=$(leading_port)
   step Load "$table_rows" load
+  step ANALYZE "$table_rows" ask "$port" quorate "analyze $table"
   write_transaction "$table" "$table_rows"
   step Transactions "$transactions" run_transactions
   step "CREATE INDEX" "$table_rows" ask "$port" quorate "create index on $table (account)"
-  step ANALYZE "$table_rows" ask "$port" quorate "analyze $table"
   step Backup "$all_rows" back_up
   rm -rf "$work/backups"
   lost=$(node_by_leaders min)

@@ -47,6 +47,8 @@ import csv, sys
 print($1(csv.DictReader(sys.stdin), key=lambda node: int(node['leaders'] or 0))['node'])"
 }
 
+leading_port() { echo $((q_port + $(node_by_leaders max) - 1)); }
+
 now_millis() { date +%s%3N; }
 
 busy_millis() { # the CPU time of the whole machine
