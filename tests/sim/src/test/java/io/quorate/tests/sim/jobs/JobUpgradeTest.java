@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
-import io.quorate.sql.ddl.legacy.LayoutConversionJob;
+import io.quorate.sql.internal.job.LayoutConversionJob;
 import io.quorate.tests.sim.schema.Scenario.Connection;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,12 +1,8 @@
-package io.quorate.sql.ddl.legacy;
+package io.quorate.sql.internal.job;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.region.internal.StoreConversion;
-import io.quorate.sql.internal.job.Job;
-import io.quorate.sql.internal.job.JobSource;
-import io.quorate.sql.internal.job.JobSpec;
-import io.quorate.sql.internal.job.Jobs;
 import java.time.Duration;
 import java.util.List;
 
