@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.Demotion;
 import io.quorate.common.env.Priority;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.RowCursor;
@@ -16,10 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The priorities at which regions are asked by a statement that scans 40 MB and then commits a row.
+/// The priorities at which regions are asked by a statement that scans 40 MB and then commits a row, and by bulk work.
 class DemotionTest {
     private final List<Priority> seen = new ArrayList<>();
 
@@ -33,6 +35,35 @@ class DemotionTest {
     void aTransactionWithRowLocksStaysInTheForeground() {
         run(true);
         assertThat(seen).containsExactly(Priority.FOREGROUND);
+    }
+
+    /// If the primary queued as a bulk write, readers would take the locks that overtook it for a dead transaction's.
+    @Test
+    void bulkWorkPrewritesItsPrimaryInTheForeground() {
+        Map<String, Priority> prewrites = new TreeMap<>();
+        try (TxnWorld cluster = new TxnWorld(1, List.of("m"))) {
+            cluster.start(
+                    1,
+                    _ ->
+                            request -> {
+                                if (request instanceof RegionRequest.Prewrite prewrite) {
+                                    prewrites.put(
+                                            prewrite.mutations().getFirst().key().toUtf8(),
+                                            Priority.current());
+                                }
+                                return Fate.ANSWERED;
+                            },
+                    TxnFaults.NONE);
+            cluster.on(
+                    1,
+                    () -> {
+                        Transaction transaction = cluster.node(1).begin(TxnWorld.OPTIMISTIC);
+                        transaction.put(TxnWorld.key("a"), TxnWorld.key("v".repeat(600_000)));
+                        transaction.put(TxnWorld.key("z"), TxnWorld.key("v"));
+                        return Priority.BULK.call(() -> transaction.commit(Timestamp.MAX));
+                    });
+        }
+        assertThat(prewrites).isEqualTo(Map.of("a", Priority.FOREGROUND, "z", Priority.BULK));
     }
 
     private void run(boolean locksRow) {

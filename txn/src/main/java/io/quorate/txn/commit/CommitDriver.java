@@ -120,7 +120,8 @@ final class CommitDriver {
         this.open = firstBatches;
         this.isLarge =
                 plan.keys().size() >= BatchLimit.LARGE_KEYS
-                        || plan.bytes() >= BatchLimit.LARGE_BYTES;
+                        || plan.bytes() >= BatchLimit.LARGE_BYTES
+                        || (Priority.current().isBulk() && plan.bytes() > BatchLimit.USUAL.bytes());
         this.machine =
                 new CommitMachine(
                         plan.start(),
