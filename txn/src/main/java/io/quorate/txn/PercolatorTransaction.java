@@ -550,6 +550,11 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public boolean hasExpired() {
+        return lifetime.hasStarted() && lifetime.age().isOverLimit();
+    }
+
+    @Override
     public Runnable suspendAgeLimit() {
         return lifetime.suspendAgeLimit();
     }

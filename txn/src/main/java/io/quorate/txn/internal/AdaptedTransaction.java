@@ -66,6 +66,11 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
     public void checkLocks() {}
 
     @Override
+    public boolean hasExpired() {
+        return false;
+    }
+
+    @Override
     public Runnable suspendAgeLimit() {
         return () -> {};
     }

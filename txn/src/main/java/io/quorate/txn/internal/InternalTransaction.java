@@ -121,6 +121,9 @@ public interface InternalTransaction extends Transaction {
     /// @return restores the limit, which then counts from zero
     Runnable suspendAgeLimit();
 
+    /// Whether it has exceeded the [AgeLimit]. May be asked after its end.
+    boolean hasExpired();
+
     // Statements that a routine runs inside the running one.
 
     /// Puts the running statement aside: its snapshot, its place in the write log and the locks that it has yet to take.

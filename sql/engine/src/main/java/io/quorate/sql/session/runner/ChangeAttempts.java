@@ -55,6 +55,9 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     /// Runs in the current transaction that met a newer row.
     private int restarts;
 
+    /// The last transaction that the statement had to itself.
+    private @Nullable InternalTransaction own;
+
     private boolean isCommitting;
     private long affectedRows;
     private Map<Long, Long> memberRows = Map.of();
@@ -180,7 +183,9 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                         || error.code() == ErrorCode.SERIALIZATION_FAILURE
                         || (error.code() == ErrorCode.DEADLOCK_DETECTED
                                 && ++deadlocks <= DEADLOCK_RETRIES);
-        if (!isConflict || ++failedTransactions >= TRANSACTIONS_MAX) {
+        // Another run would take as long, and hold garbage collection back again.
+        boolean hasExpired = own != null && own.hasExpired();
+        if (!isConflict || hasExpired || ++failedTransactions >= TRANSACTIONS_MAX) {
             return false;
         }
         CompiledPlan plan = statement.lastPlan();
@@ -204,6 +209,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                         && runner.allows(Shortcut.OPTIMISTIC_FIRST);
         InternalTransaction transaction =
                 starter.beginAlone(isOptimistic ? LockMode.OPTIMISTIC : active.lockMode());
+        own = transaction;
         // Every commit needs this timestamp. Drawn now, it also confirms the schema lease.
         transaction.readTimestamp();
         return transaction;

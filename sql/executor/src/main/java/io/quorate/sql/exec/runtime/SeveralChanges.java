@@ -146,6 +146,11 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     }
 
     @Override
+    public boolean hasExpired() {
+        return transaction.hasExpired();
+    }
+
+    @Override
     public Runnable suspendAgeLimit() {
         return transaction.suspendAgeLimit();
     }

@@ -133,6 +133,35 @@ class LongWorkSimTest {
         assertThat(query("SELECT sum(n) FROM locked")).isEqualTo("5050");
     }
 
+    @Test
+    void anExpiredTransactionCommitsNoTableWithoutItsRows() {
+        query("ALTER SYSTEM SET max_transaction_age = '1min'");
+        List<Promise<String>> results = new ArrayList<>();
+        for (String kind : List.of("", "TEMP")) {
+            results.add(
+                    start(
+                            2,
+                            client -> {
+                                client.run(
+                                        "BEGIN; CREATE "
+                                                + kind
+                                                + " TABLE made AS SELECT generate_series(1, 5000)");
+                                client.sleep(Duration.ofSeconds(110));
+                                return client.run("COMMIT; SELECT count(*) FROM made");
+                            }));
+        }
+        assertThat(await(results.get(0))).startsWith("40001");
+        assertThat(await(results.get(1))).isEqualTo("5000");
+    }
+
+    @Test
+    void aStatementThatOutlastsTheLimitRunsOnce() {
+        query("ALTER SYSTEM SET max_transaction_age = '1min'");
+        assertThat(query("UPDATE locked SET n = length(pg_sleep(65)::text) WHERE id = 1"))
+                .startsWith("40001")
+                .contains("max_transaction_age");
+    }
+
     /// Two index builds that stall at one row, a COPY through a transaction and a bulk load.
     private List<Promise<String>> startJobs(Duration time) {
         String end = query("SELECT (now() + interval '%d s')::text".formatted(time.toSeconds()));
