@@ -1,13 +1,22 @@
 package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.lease.SchemaLeases;
+import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.Timestamp;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -29,6 +38,61 @@ final class SchemaLeaseTest {
             assertThat(book.duringNextRenewal).as("a commit renews a short lease").isNull();
             assertThat(book.held).hasSize(1);
         }
+    }
+
+    @Test
+    void aCommitThatRacesWithACatalogThatRefusesItKeepsTheOldLease() throws InterruptedException {
+        LoneNode node = new LoneNode();
+        try (Session session = open(node.engine())) {
+            run(session, "CREATE TABLE a (id int PRIMARY KEY)");
+        }
+        Catalog old = node.follower().follow();
+        TableDescriptor table = old.tables().iterator().next();
+        long next = old.version() + 1;
+        Catalog refusing = old.with(table.withBlockedIn(next)).withVersion(next);
+        SchemaLeases leases =
+                new SchemaLeases(
+                        MachineEnv.of(
+                                new NodeId(1),
+                                Path.of("no-files-are-kept"),
+                                node,
+                                (_, reason, cause) -> fail(reason, cause)),
+                        node,
+                        node);
+        leases.install(old);
+        leases.renew(old.version());
+        SchemaPin pin = new SchemaPin();
+        pin.add(table);
+
+        Promise<Timestamp> limit = new Promise<>();
+        Thread installer;
+        // The pin's monitor stops the commit between reading the catalog and registering.
+        synchronized (pin) {
+            runUntil(Thread.State.BLOCKED, () -> limit.complete(leases.maxCommit(pin)));
+            installer =
+                    runUntil(
+                            Thread.State.WAITING,
+                            () -> {
+                                leases.install(refusing);
+                                leases.transferOld();
+                            });
+        }
+        installer.join();
+
+        assertThat(limit.await()).isEqualTo(Timestamp.MAX);
+        assertThat(leases.giveUpBelow(next)).isFalse();
+        leases.endCommit(pin);
+        assertThat(leases.giveUpBelow(next)).isTrue();
+        assertThat(leases.maxCommit(pin)).isEqualTo(Timestamp.ZERO);
+    }
+
+    /// Starts a thread, and returns once it is in that state or has ended.
+    private static Thread runUntil(Thread.State state, Runnable body) {
+        Thread thread = Thread.ofPlatform().start(body);
+        while (thread.isAlive() && thread.getState() != state) {
+            Thread.yield();
+        }
+        return thread;
     }
 
     private static Session open(QuorateSql engine) {
