@@ -89,6 +89,7 @@ public final class RaftStore implements Closeable {
     private final GroupFeed requests = new GroupFeed(replicas.keySet());
     private final SnapshotFiles files;
     private final SnapshotDispatcher snapshots;
+    private final SnapshotReceiver receiver;
     private final UnknownGroups unknown;
     private final LivenessLoop livenessLoop;
     private final Tasks.Task livenessTask;
@@ -118,6 +119,9 @@ public final class RaftStore implements Closeable {
         cleanSnapshots();
         this.snapshotRate = config.snapshots()::bytesPerSecond;
         this.snapshots = new SnapshotDispatcher(env, config.snapshots(), new SnapshotOutbox());
+        this.receiver =
+                new SnapshotReceiver(
+                        env, files, config.snapshots().transfersMax(), new SnapshotInbox());
         this.unknown = new UnknownGroups(env, (long) config.electionTicks() * config.tickMillis());
         boolean first = log.isNew();
         this.livenessLoop =
@@ -149,9 +153,7 @@ public final class RaftStore implements Closeable {
                         group -> post(group, new LoopEvent.HoldsUpLog(group)));
         this.threads = new StoreThreads(env, config.driver(), writer, files, this::forget);
         this.livenessTask = livenessLoop.start();
-        SnapshotReceiver receiver =
-                new SnapshotReceiver(
-                        env, files, config.snapshots().transfersMax(), new SnapshotInbox());
+
         env.network().serve(SnapshotRequest.SERVICE, (_, request) -> receiver.handle(request));
         env.network().serve(TransferStep.SERVICE, (_, step) -> receiver.handle(step));
         env.network().serve(SnapshotOrder.SERVICE, (_, order) -> snapshots.handle(order));
@@ -398,6 +400,12 @@ public final class RaftStore implements Closeable {
         return placing == null ? List.of() : placing.nodes();
     }
 
+    /// Whether a node is up and has the space for replicas that no group needs for repair. False before [#place].
+    public boolean takesSpareReplicas(NodeId node) {
+        PlacementLoop placing = placement;
+        return placing != null && placing.takesSpareReplicas(node);
+    }
+
     /// As [#nodes], but asks each member whether it serves and has caught up. Waits a few seconds at most.
     public List<NodeHealth> health() {
         PlacementLoop placing = placement;
@@ -618,6 +626,7 @@ public final class RaftStore implements Closeable {
     private void forget(Replica replica) {
         replicas.remove(replica.id(), replica);
         changes.mark(replica.id());
+        env.tasks().start("drop-snapshot", () -> receiver.forget(replica.id()));
     }
 
     private void cleanSnapshots() {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers what was applied, in order, and checks how it is called.
 final class ListMachine implements StateMachine {
+    private volatile boolean isRemovalExpected;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<String> applied = new ArrayList<>();
     private final TreeMap<Integer, Promise<Integer>> waiting = new TreeMap<>();
@@ -113,9 +114,15 @@ final class ListMachine implements StateMachine {
         return null;
     }
 
+    void expectRemoval() {
+        isRemovalExpected = true;
+    }
+
     @Override
     public void destroy() {
-        throw new AssertionError("nobody is removed here");
+        if (!isRemovalExpected) {
+            throw new AssertionError("nobody is removed here");
+        }
     }
 
     @Override

@@ -3,11 +3,15 @@ package io.quorate.raftstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.api.ProposeResult;
+import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.SnapshotConfig;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Who sends how much to node 3, which returns after the log has gone on without it.
 class SnapshotTransferTest {
@@ -88,6 +93,32 @@ class SnapshotTransferTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void aMemberThatIsAddedAgainDuringItsTransferCatchesUp(int clusterVersion) {
+        List<GroupId> one = GROUPS.subList(0, 1);
+        try (ObservedStores stores = new ObservedStores(CONFIG, 3, one, clusterVersion)) {
+            beginTransfer(stores, one);
+            change(stores, MemberChange.remove(new NodeId(3)));
+            change(stores, MemberChange.addLearner(new NodeId(3)));
+            stores.awaitCatchUp(3, one);
+        }
+    }
+
+    @Test
+    void theTransferToARemovedMemberEnds() {
+        List<GroupId> one = GROUPS.subList(0, 1);
+        try (ObservedStores stores = new ObservedStores(CONFIG, 3, one, 3)) {
+            stores.store(1).limitSnapshots(() -> PIECE_BYTES);
+            stores.state(3, one.getFirst()).expectRemoval();
+            beginTransfer(stores, one);
+            change(stores, MemberChange.remove(new NodeId(3)));
+            stores.world.runFor(Duration.ofSeconds(15));
+            assertThat(sentBytes(stores, 1)).isLessThan(GROUP_BYTES / 2);
+            assertThat(stores.machine(3).disk().list("snapshots")).isEmpty();
+        }
+    }
+
     @Test
     void aNewRateHoldsForRunningTransfers() {
         try (ObservedStores stores = new ObservedStores(CONFIG, 3, GROUPS)) {
@@ -119,10 +150,30 @@ class SnapshotTransferTest {
         }
     }
 
+    private static void beginTransfer(ObservedStores stores, List<GroupId> groups) {
+        fallBehind(stores, groups);
+        assertThat(
+                        stores.world.runUntil(
+                                () -> sentBytes(stores, 1) + sentBytes(stores, 2) > 0,
+                                Duration.ofSeconds(5)))
+                .isTrue();
+    }
+
+    private static void change(ObservedStores stores, MemberChange change) {
+        RaftGroup group = stores.group(1, GROUPS.getFirst());
+        Promise<ProposeResult> result = group.changeMembers(group.status().term(), change);
+        stores.world.runFor(Duration.ofMillis(20));
+        assertThat(result.peek()).isInstanceOf(ProposeResult.Applied.class);
+    }
+
     private static void fallBehind(ObservedStores stores) {
+        fallBehind(stores, GROUPS);
+    }
+
+    private static void fallBehind(ObservedStores stores, List<GroupId> groups) {
         stores.machine(3).kill();
         for (int bytes = 0; bytes < GROUP_BYTES; bytes += PIECE_BYTES) {
-            GROUPS.forEach(group -> stores.commit(group, PIECE_BYTES));
+            groups.forEach(group -> stores.commit(group, PIECE_BYTES));
         }
         stores.world.runFor(Duration.ofSeconds(10));
         stores.machine(3).restart();

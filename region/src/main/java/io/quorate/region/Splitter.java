@@ -116,7 +116,11 @@ final class Splitter {
         }
         NodeId target =
                 ScatterTargets.choose(
-                        groups.nodes(), group.status().members(), env.node(), env.random());
+                        groups.nodes(),
+                        groups::takesSpareReplicas,
+                        group.status().members(),
+                        env.node(),
+                        env.random());
         long smallBytes = management.split().regionBytesMax() / SCATTERED_SHARE;
         if (target == null
                 || replica.size().bytes(() -> replica.descriptor().range(), smallBytes)

@@ -1,6 +1,7 @@
 package io.quorate.raftstore.driver;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.Membership;
@@ -8,12 +9,16 @@ import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.member.ReplicaMembers;
 import io.quorate.raftstore.placement.ReplicaProgress;
+import io.quorate.raftstore.raft.PeerStatus;
 import io.quorate.raftstore.raft.Raft;
 import io.quorate.raftstore.raft.message.Message;
 import io.quorate.raftstore.raft.message.Snapshot;
 import io.quorate.raftstore.snapshot.ConfStates;
 import io.quorate.raftstore.wire.SnapshotOrder;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The snapshots that one replica orders as a leader, and takes as a sender. Owned by the loop.
 ///
@@ -26,6 +31,10 @@ final class OutgoingSnapshots {
     private final Replica replica;
     private final Raft raft;
     private final Replica.Surroundings around;
+
+    /// The one order that counts for each receiver. Two would displace each other there for ever, since each failure brings
+    /// a new order. Read by the senders' threads.
+    private final Map<NodeId, SnapshotOrder> current = new ConcurrentHashMap<>();
 
     OutgoingSnapshots(Replica replica, Raft raft, GroupLog log, Replica.Surroundings around) {
         this.replica = replica;
@@ -52,6 +61,7 @@ final class OutgoingSnapshots {
                         replica.givenIndex(),
                         progress.upToDate().size()
                                 < Math.max(VOTERS_SAFE, progress.voters().size()));
+        current.put(order.to(), order);
         around.snapshots()
                 .start(
                         order,
@@ -67,11 +77,22 @@ final class OutgoingSnapshots {
     /// For any thread.
     private boolean isWanted(SnapshotOrder order) {
         GroupStatus status = replica.handle().status();
-        return status.leading() && status.term() == order.term();
+        return status.leading()
+                && status.term() == order.term()
+                && order.equals(current.get(order.to()));
+    }
+
+    /// Withdraws the orders for members that have caught up or left.
+    void look(List<PeerStatus> peers) {
+        current.keySet()
+                .removeIf(to ->
+                        peers.stream()
+                                .noneMatch(peer ->
+                                        peer.peer() == to.value() && peer.awaitsSnapshot()));
     }
 
     void sent(SnapshotOrder order, boolean received) {
-        if (raft.term() == order.term()) {
+        if (current.remove(order.to(), order) && raft.term() == order.term()) {
             raft.reportSnapshot(order.to().value(), received);
         }
     }

@@ -24,6 +24,7 @@ import io.quorate.raftstore.member.MemberChanges;
 import io.quorate.raftstore.member.ReplicaMembers;
 import io.quorate.raftstore.placement.ReplicaProgress;
 import io.quorate.raftstore.raft.LeaseGrounds;
+import io.quorate.raftstore.raft.PeerStatus;
 import io.quorate.raftstore.raft.Raft;
 import io.quorate.raftstore.raft.message.Entry;
 import io.quorate.raftstore.raft.message.EntryKind;
@@ -632,9 +633,10 @@ public final class Replica implements Comparable<Replica> {
             return;
         }
         membership.look(appliedIndex);
-
+        List<PeerStatus> peers = raft.peers();
+        outgoingSnapshots.look(peers);
         long unneededBefore = compaction.unneededIndex();
-        switch (compaction.look(raft.peers(), snapshots.isInstalling(), appliedIndex)) {
+        switch (compaction.look(peers, snapshots.isInstalling(), appliedIndex)) {
             case NOTHING -> {}
             case NEWS -> loop.apply(new Applier.Work.AskDurable(this));
             case FLUSH -> loop.apply(new Applier.Work.MakeDurable(this));

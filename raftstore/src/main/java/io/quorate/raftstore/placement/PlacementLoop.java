@@ -187,6 +187,12 @@ public final class PlacementLoop {
         watch.ask();
     }
 
+    /// See [io.quorate.raftstore.RaftStore#takesSpareReplicas].
+    public boolean takesSpareReplicas(NodeId node) {
+        Roster.Sight sight = watch.roster().sightOf(node);
+        return sight.isUsable() && sight.stats().hasSpareRoom();
+    }
+
     /// False if a majority of the group's voters cannot be had without one whose disk is full.
     public boolean majorityHasRoom(GroupId id) {
         return majorityCanStore(id, Greeting.Stats::hasRoom);

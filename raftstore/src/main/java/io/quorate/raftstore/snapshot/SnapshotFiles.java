@@ -77,17 +77,22 @@ public final class SnapshotFiles {
         disk.delete(path(key, PART));
     }
 
+    /// Deletes the parts of a group, except that of `kept`.
+    void deleteParts(GroupId group, @Nullable Key kept) throws IOException {
+        for (String name : disk.list(DIRECTORY)) {
+            if (name.startsWith(prefix(group))
+                    && name.endsWith(PART)
+                    && (kept == null || !name.equals(name(kept, PART)))) {
+                disk.delete(DIRECTORY + "/" + name);
+            }
+        }
+    }
+
     /// Opens what there is of a snapshot, or begins it. Parts of other snapshots of the group are of
     /// no use any more.
     SnapshotFile part(SnapshotFile.Head head) throws IOException {
         Key key = head.key();
-        for (String name : disk.list(DIRECTORY)) {
-            if (name.startsWith(prefix(key.group()))
-                    && name.endsWith(PART)
-                    && !name.equals(name(key, PART))) {
-                disk.delete(DIRECTORY + "/" + name);
-            }
-        }
+        deleteParts(key.group(), key);
         DiskFile file = disk.open(path(key, PART));
         @Nullable SnapshotFile found = SnapshotFile.find(file);
         if (found != null && found.head().equals(head)) {

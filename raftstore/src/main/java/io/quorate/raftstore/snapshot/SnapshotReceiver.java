@@ -11,6 +11,7 @@ import io.quorate.raftstore.wire.SnapshotRequest;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import io.quorate.raftstore.wire.TransferStep;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -123,6 +124,9 @@ public final class SnapshotReceiver {
         lock.lock();
         try {
             end(receptions.remove(group));
+            files.deleteParts(group, null);
+        } catch (IOException e) {
+            log.warn("snapshot parts cannot be deleted group={}", group, e);
         } finally {
             lock.unlock();
         }
@@ -290,18 +294,17 @@ public final class SnapshotReceiver {
         }
     }
 
-    /// Makes room: what nobody went on with for long can still go on from its file later.
-    private void dropIdle() {
+    /// Ends the receptions that nobody has continued for long. Only an unnamed transfer can resume from its file later.
+    private void dropIdle() throws IOException {
         long now = env.clock().nanos();
-        receptions
-                .values()
-                .removeIf(each -> {
-                    boolean idle = now - each.usedAtNanos > IDLE_NANOS_MAX;
-                    if (idle) {
-                        end(each);
-                    }
-                    return idle;
-                });
+        for (Reception each : List.copyOf(receptions.values())) {
+            if (now - each.usedAtNanos > IDLE_NANOS_MAX) {
+                end(receptions.remove(each.key.group()));
+                if (each.transfer != UNNAMED) {
+                    files.deletePart(each.key);
+                }
+            }
+        }
     }
 
     private static void end(@Nullable Reception reception) {

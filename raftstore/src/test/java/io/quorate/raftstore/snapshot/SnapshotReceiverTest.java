@@ -16,6 +16,7 @@ import io.quorate.raftstore.wire.SnapshotRequest.Chunk;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import io.quorate.raftstore.wire.TransferStep;
 import io.quorate.sim.SimWorld;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +130,14 @@ class SnapshotReceiverTest {
         assertThat(offer(21, false)).isEqualTo(new SnapshotReply.Busy());
         assertThat(offer(20, true)).isEqualTo(new SnapshotReply.Continue(0));
         assertThat(offer(GroupId.ORACLE.value(), false)).isEqualTo(new SnapshotReply.Continue(0));
+    }
+
+    @Test
+    void thePartOfAnAbandonedTransferIsDeleted() {
+        offer(7, false);
+        world.runFor(Duration.ofMinutes(1));
+        offer(8, false);
+        assertThat(world.machine(new NodeId(2)).disk().list("snapshots")).hasSize(1);
     }
 
     private SnapshotReply offer(long group, boolean isUrgent) {

@@ -3,9 +3,9 @@ package io.quorate.region.split;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RandomSource;
 import io.quorate.raftstore.api.Membership;
-import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses a node for a replica of a region that a load is about to fill. The next region inherits the choice and replaces
@@ -16,7 +16,11 @@ public final class ScatterTargets {
     /// A node with fewer replicas than a follower that it can replace without crowding a zone; null if there is none, or if
     /// the members are changing. The choice is random, because the counts are a moment old and other loads choose too.
     public static @Nullable NodeId choose(
-            List<NodeStatus> nodes, Membership members, NodeId leader, RandomSource random) {
+            List<NodeStatus> nodes,
+            Predicate<NodeId> takesReplicas,
+            Membership members,
+            NodeId leader,
+            RandomSource random) {
         if (members.isJoint() || members.all().size() != members.voters().size()) {
             return null;
         }
@@ -25,9 +29,7 @@ public final class ScatterTargets {
         List<NodeStatus> targets =
                 nodes.stream()
                         .filter(each ->
-                                each.liveness() == NodeStatus.Liveness.LIVE
-                                        && each.node().state() == NodeRecord.State.ACTIVE
-                                        && !voters.contains(each))
+                                takesReplicas.test(each.node().id()) && !voters.contains(each))
                         .filter(each ->
                                 voters.stream()
                                         .anyMatch(voter ->

@@ -59,6 +59,27 @@ class OverloadSimTest {
         }
     }
 
+    @Test
+    void aLoadIsNotScatteredToANodeThatIsShortOfSpace() {
+        try (LoadedCluster loaded =
+                new LoadedCluster(1, LoadedCluster.Limit.CPU, 10, SplitConfig.STANDARD)) {
+            NodeId small = new NodeId(4);
+            loaded.world.machine(small).disk().limitBytes(900L << 20);
+            loaded.growTo(4);
+            loaded.world.runFor(Duration.ofSeconds(3));
+            Cluster.Node gateway = loaded.cluster.running().getFirst();
+            loaded.world.run(
+                    gateway.env(), () -> gateway.router().splitAhead(ByteSlice.utf8("table")));
+            loaded.world.runFor(Duration.ofSeconds(10));
+            assertThat(
+                            loaded.world.call(
+                                    gateway.env(),
+                                    () -> gateway.router().askLeadersOf(KeyRange.ALL)))
+                    .hasSizeGreaterThan(1)
+                    .noneMatch(each -> each.region().replicas().contains(small));
+        }
+    }
+
     /// The terms of all regions, without those that placement began.
     private static long elections(LoadedCluster loaded) {
         Cluster.Node node = loaded.cluster.running().getFirst();
