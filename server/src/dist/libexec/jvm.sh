@@ -60,7 +60,7 @@ configure_jvm() {
   if [ -n "$share" ]; then jvm+=(-Dquorate.memory.mib="$share"); fi
 
   # Page faults lengthen GC pauses, so a heap of fixed size is pre-touched.
-  if [ -z "${QUORATE_HEAP:-}" ] && [ -n "$share" ] && ! [[ $options =~ -Xm[sx]|HeapSize= ]]; then
+  if [ -z "${QUORATE_HEAP:-}" ] && [ -n "$share" ] && ! [[ $options =~ -Xm[sx]|HeapSize=|@|VMOptionsFile= ]]; then
     heap="$(default_heap_mib "$share")"
     jvm+=(-Xmx"$heap"m)
     if ((heap > 2048)); then jvm+=(-Xms2g); fi # the rest is taken when the collector needs it

@@ -6,29 +6,43 @@ standard_memory_mib=3072
 
 # cgroup_limits ROOT: prints the memory limit in bytes and the directory of each control group around this process.
 cgroup_limits() {
-  local controllers group top limit_file limit
+  local controllers group top limit_files limit_file limit
   [ -r "$1/proc/self/cgroup" ] || return 0
   while IFS=: read -r _ controllers group; do
     case ,$controllers, in
-      ,,) top="$1/sys/fs/cgroup" limit_file=memory.max ;;
-      *,memory,*) top="$1/sys/fs/cgroup/memory" limit_file=memory.limit_in_bytes ;;
+      ,,) top="$1/sys/fs/cgroup" limit_files='memory.max memory.high' ;;
+      *,memory,*) top="$1/sys/fs/cgroup/memory" limit_files=memory.limit_in_bytes ;;
       *) continue ;;
     esac
     while :; do
-      if read -r limit <"$top$group/$limit_file" && [[ $limit =~ ^[0-9]+$ ]]; then
-        echo "$limit $top$group"
-      fi 2>/dev/null
+      for limit_file in $limit_files; do
+        if read -r limit <"$top$group/$limit_file" && [[ $limit =~ ^[0-9]+$ ]]; then
+          echo "$limit $top$group"
+        fi 2>/dev/null
+      done
       [[ $group == */* ]] || break
       group="${group%/*}"
     done
   done <"$1/proc/self/cgroup"
 }
 
+# machine_memory_mib ROOT: prints the memory of the machine, or nothing without /proc.
+machine_memory_mib() {
+  local kib
+  kib="$(sed -n 's/^MemTotal: *\([0-9]*\) kB/\1/p' "$1/proc/meminfo" 2>/dev/null)" && [ -n "$kib" ] || return 0
+  echo $((kib >> 10))
+}
+
+# is_container ROOT: whether this process runs under Docker, Podman or Kubernetes.
+is_container() {
+  [ -e "$1/.dockerenv" ] || [ -e "$1/run/.containerenv" ] || [ -n "${KUBERNETES_SERVICE_HOST:-}" ]
+}
+
 # total_memory_mib ROOT: prints the memory of the machine or container, or nothing without /proc.
 total_memory_mib() {
   local least limit
-  least="$(sed -n 's/^MemTotal: *\([0-9]*\) kB/\1/p' "$1/proc/meminfo" 2>/dev/null)" && [ -n "$least" ] || return 0
-  least=$((least >> 10))
+  least="$(machine_memory_mib "$1")"
+  [ -n "$least" ] || return 0
   cgroup_limits "$1" | {
     while read -r limit _; do
       if ((limit >> 20 < least)); then least=$((limit >> 20)); fi
@@ -51,16 +65,22 @@ free_memory_mib() {
   }
 }
 
-# node_settings ARGUMENT...: prints the text in which a node's addresses can be: flags, variables and configuration file.
+# node_settings ARGUMENT...: prints the text in which a node's addresses and storage memory can be: flags, variables and files.
 node_settings() {
   local argument previous='' file="${QUORATE_CONFIG:-}"
   for argument; do
     if [ "$previous" = --config ] || [[ $argument == --config=* ]]; then file="${argument#--config=}"; fi
+    if [[ $argument == @* ]]; then print_settings_file "${argument#@}"; fi
     previous=$argument
   done
   echo " $* ${QUORATE_LISTEN:-} ${QUORATE_ADVERTISE:-} ${QUORATE_PEERS:-} ${QUORATE_JOIN:-}"
-  # A pipe can be read only once, and that is left to the node.
-  if [ -f "$file" ] && [ -r "$file" ]; then sed 's/#.*//' "$file"; fi
+  echo "${QUORATE_STORAGE_MEMORY:+storage-memory}"
+  print_settings_file "$file"
+}
+
+# print_settings_file FILE: prints it without comments. A pipe can be read only once, and that is left to the node.
+print_settings_file() {
+  if [ -f "$1" ] && [ -r "$1" ]; then sed 's/#.*//' "$1"; fi
 }
 
 # nodes_per_host TEXT: prints the most ports that one host has among the HOST:PORT words. Prints 0 for a loopback address,
@@ -85,12 +105,17 @@ nodes_per_host() {
 
 # node_memory_mib ROOT ARGUMENT...: prints the node's share of the memory, or nothing if it takes the standard sizes.
 node_memory_mib() {
-  local total nodes
+  local total settings nodes
   total="$(total_memory_mib "$1")"
   [ -n "$total" ] || return 0
-  nodes="$(nodes_per_host "$(node_settings "${@:2}")")"
+  settings="$(node_settings "${@:2}")"
+  nodes="$(nodes_per_host "$settings")"
   if ((total <= standard_memory_mib)); then
     echo "$total"
+  elif [[ $settings == *storage-memory* ]]; then
+    return 0 # it may fill all that the standard heap leaves
+  elif is_container "$1" && [ "$total" = "$(machine_memory_mib "$1")" ]; then
+    return 0 # without a limit, any number of other containers may share the machine
   elif ((nodes > 0 && total > nodes * standard_memory_mib)); then
     echo $((total / nodes))
   fi

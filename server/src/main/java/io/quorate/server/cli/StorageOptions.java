@@ -70,7 +70,7 @@ final class StorageOptions {
 
     /// A quarter of the share if that leaves as much to the file cache, and at least the standard size if that fits.
     static long defaultMemoryBytes(long shareBytes, long heapBytes) {
-        long leftBytes = shareBytes - heapBytes - JVM_BYTES;
+        long leftBytes = shareBytes - heapBytes - Math.max(JVM_BYTES, heapBytes / 8);
         return Math.max(
                 Math.min(shareBytes / 4, leftBytes / 2),
                 Math.clamp(

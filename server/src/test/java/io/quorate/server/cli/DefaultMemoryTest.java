@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The default heap and storage memory of a node, by the launcher's functions on a made-up `/proc` and `/sys`. Sizes are in MiB.
 class DefaultMemoryTest {
@@ -65,7 +66,11 @@ class DefaultMemoryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0::/a/b, a/memory.max", "4:memory:/a/b, memory/memory.limit_in_bytes"})
+    @CsvSource({
+        "0::/a/b, a/memory.max",
+        "0::/a/b, a/b/memory.high",
+        "4:memory:/a/b, memory/memory.limit_in_bytes"
+    })
     void aContainersLimitCounts(String group, String limitFile) throws Exception {
         assertThat(share("--listen a:1")).isEmpty();
         write("proc/meminfo", "MemTotal:  " + (60_000 << 10) + " kB");
@@ -74,6 +79,46 @@ class DefaultMemoryTest {
         write("sys/fs/cgroup/" + limitFile, String.valueOf(2L << 30));
         assertThat(share("--listen a:1")).isEqualTo("2048");
         assertThat(share("--listen localhost:1")).isEqualTo("2048");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "touch .dockerenv",
+                "mkdir -p run; touch run/.containerenv",
+                "KUBERNETES_SERVICE_HOST=a"
+            })
+    void aContainerWithoutALimitKeepsTheStandardSizes(String container) throws Exception {
+        write("proc/meminfo", "MemTotal:  " + (16_000 << 10) + " kB");
+        write("proc/self/cgroup", "0::/");
+        write("sys/fs/cgroup/memory.max", "max");
+        String script =
+                container + "; node_memory_mib . node --peers 1=n1:7433,2=n2:7433,3=n3:7433";
+        assertThat(bash(script)).isEmpty();
+        write("sys/fs/cgroup/memory.max", String.valueOf(8L << 30));
+        assertThat(bash(script)).isEqualTo("8192");
+    }
+
+    @Test
+    void theHeapDoesNotGrowBesideAGivenStorageMemory() throws Exception {
+        write("proc/meminfo", "MemTotal:  " + (32_000 << 10) + " kB");
+        assertThat(share("--listen a:1 --storage-memory 24GB")).isEmpty();
+        assertThat(bash("QUORATE_STORAGE_MEMORY=24GB node_memory_mib . node")).isEmpty();
+        write("node.yaml", "storage-memory: 24GB");
+        assertThat(share("--config=node.yaml")).isEmpty();
+        write("options", "--storage-memory 24GB");
+        assertThat(share("@options")).isEmpty();
+    }
+
+    @Test
+    void storageDoesNotGrowBesideAHeapThatFillsTheMachine() {
+        assertThat(StorageOptions.defaultMemoryBytes(32L << 30, 28L << 30)).isEqualTo(512L << 20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"@options", "-XX:VMOptionsFile=options"})
+    void aFileOfJvmOptionsMaySetASmallHeap(String option) throws Exception {
+        assertThat(jvmFlags("QUORATE_JAVA_OPTS=" + option, 65_536)).doesNotContain("-Xms");
     }
 
     private String share(String arguments) throws Exception {
