@@ -93,6 +93,7 @@ public final class ConsoleApi implements Function<Request, Response> {
                     rows(node, login, request, sql -> sql.query(Queries.REGIONS));
             case "GET /api/sizes" -> rows(node, login, request, sql -> sql.query(Queries.SIZES));
             case "GET /api/jobs" -> rows(node, login, request, sql -> sql.query(Queries.JOBS));
+            case "POST /api/cancel-job" -> cancelJob(node, login, request);
             case "GET /api/events" ->
                     isMonitor
                             ? Json.ok(
@@ -127,6 +128,18 @@ public final class ConsoleApi implements Function<Request, Response> {
         };
     }
 
+    /// The HTTP port may be reachable where the SQL port is not, so a remote user needs a password.
+    private static Response cancelJob(NodeMonitor node, Login login, Request request) {
+        if (login.verifier() == null && !request.remote().getAddress().isLoopbackAddress()) {
+            return Response.text(
+                    403, "without a password, jobs can be canceled only from the node's machine");
+        }
+        String id = Json.field(request, "id");
+        return id != null && id.matches("\\d{1,9}")
+                ? rows(node, login, request, sql -> sql.query("CANCEL JOB " + id))
+                : Response.text(400, "send a JSON object with the job's id");
+    }
+
     private static Response rows(
             NodeMonitor node, Login login, Request request, Function<ConsoleSession, Object> read) {
         try (ConsoleSession session = new ConsoleSession(node.sql(), login, request.remote())) {
@@ -134,7 +147,7 @@ public final class ConsoleApi implements Function<Request, Response> {
         }
     }
 
-    private Response logIn(SqlEngine engine, LoginThrottle throttle, Request request) {
+    private Response logIn(QuorateSql engine, LoginThrottle throttle, Request request) {
         String user = Json.field(request, "user");
         String password = Json.field(request, "password");
         if (user == null || password == null) {

@@ -1,11 +1,11 @@
 package io.quorate.server.console;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.api.SqlEngine;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,8 +36,10 @@ final class ConsoleSession implements AutoCloseable {
         public void disconnect() {}
     }
 
-    ConsoleSession(SqlEngine engine, Logins.Login login, InetSocketAddress remote) {
-        session = engine.open(login.user(), login.database(), SETTINGS, new Browser(remote));
+    ConsoleSession(QuorateSql engine, Logins.Login login, InetSocketAddress remote) {
+        session =
+                engine.openForMonitoring(
+                        login.user(), login.database(), SETTINGS, new Browser(remote));
     }
 
     /// The rows by column name.

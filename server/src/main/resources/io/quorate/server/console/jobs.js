@@ -1,6 +1,6 @@
-import {get} from './api.js';
+import {get, post} from './api.js';
 import {h} from './dom.js';
-import {badge, card, duration, empty, meter, nodeName, table} from './parts.js';
+import {badge, button, card, duration, empty, meter, nodeName, table} from './parts.js';
 
 const TONES = {running: 'good', canceling: 'warn', succeeded: 'good', failed: 'bad', canceled: 'muted'};
 const time = new Intl.DateTimeFormat(undefined, {dateStyle: 'medium', timeStyle: 'medium'});
@@ -21,11 +21,12 @@ function render(jobs) {
   const running = jobs.filter(isRunning);
   const ended = jobs.filter(job => !isRunning(job));
   return [
-    card('Running jobs', running.length > 0 && ['To stop one, run ', h('code', 'CANCEL JOB id')],
+    card('Running jobs', running.length > 0 && ['Cancel runs ', h('code', 'CANCEL JOB id')],
       running.length === 0 ? empty('No job is running.') : table([
         ...COLUMNS,
         {title: 'Progress', kind: 'number', cell: ({percent}) => percent != null && [`${percent} %`, meter(percent / 100)]},
         {title: 'Time left', kind: 'number', cell: job => duration(job.secondsLeft)},
+        {title: 'Action', cell: job => job.status === 'running' && button('button', 'cancel', job.id, {}, 'Cancel')},
       ], running, job => job.phase && h('span.note', job.phase, job.nodes && ` on nodes ${job.nodes}`))),
     card('Recent jobs', 'From the nodes that answer, since their start',
       ended.length === 0 ? empty('No job has ended yet.') : table([
@@ -35,4 +36,6 @@ function render(jobs) {
   ];
 }
 
-export default {title: 'Jobs', load: () => get('jobs'), render};
+const actions = {cancel: id => confirm(`Cancel job ${id}?`) && post('cancel-job', {id})};
+
+export default {title: 'Jobs', load: () => get('jobs'), render, actions};

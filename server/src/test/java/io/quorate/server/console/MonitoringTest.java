@@ -161,6 +161,10 @@ final class MonitoringTest {
         assertThat(cluster.get("/api/jobs", logIn("bystander", "secret")).body())
                 .contains("analyze")
                 .doesNotContain("surveyed");
+        String job = "{\"id\": " + cluster.get("/api/jobs", superuser).json().at("/0/id") + "}";
+        assertThat(cluster.post("/api/cancel-job", job).status()).isEqualTo(401);
+        assertThat(cluster.post("/api/cancel-job", job, logIn("bystander", "secret")).status())
+                .isEqualTo(403);
     }
 
     @Test

@@ -69,9 +69,12 @@ final class ServedCluster implements AutoCloseable {
         return http.address().getPort();
     }
 
+    String url(int node) {
+        return "jdbc:postgresql://127.0.0.1:" + sqlPorts.get(node) + "/quorate";
+    }
+
     Connection connect(int node, String user, String password) throws SQLException {
-        return DriverManager.getConnection(
-                "jdbc:postgresql://127.0.0.1:" + sqlPorts.get(node) + "/quorate", user, password);
+        return DriverManager.getConnection(url(node), user, password);
     }
 
     /// The rows of the last statement, each as its values joined by `|`.

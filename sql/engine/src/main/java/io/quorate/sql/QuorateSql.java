@@ -519,6 +519,15 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         return newSession(role, target.oid(), settings, client);
     }
 
+    /// As [#open], but also admits the first superuser while a restore keeps SQL clients out. The session must be short and write nothing.
+    public Session openForMonitoring(
+            String user, String database, Map<String, String> settings, Client client) {
+        RoleDescriptor role = logins.loginRole(user);
+        return role.oid() == RoleDirectory.SUPERUSER && Backups.isClosed(schemas.catalog())
+                ? newSession(role, DatabaseDescriptor.FIRST_OID, settings, client)
+                : open(user, database, settings, client);
+    }
+
     private void upgradeCatalog() {
         upgrade.runOnce(
                 schemas,

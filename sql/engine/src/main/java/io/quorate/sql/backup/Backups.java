@@ -19,6 +19,7 @@ import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.internal.PartialRestoreWire;
 import io.quorate.sql.internal.backup.JobControl;
 import io.quorate.sql.internal.backup.JobControlWire;
+import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -45,6 +46,9 @@ public final class Backups implements BackupService {
 
     /// The owner of the jobs that its calls start; 0 for the cluster.
     private final long role;
+
+    /// The driver of the restore that last reported on this connection.
+    private volatile @Nullable Long restoreDriver;
 
     public Backups(
             Env env,
@@ -84,7 +88,7 @@ public final class Backups implements BackupService {
         this.role = role;
     }
 
-    /// The service for the connections of a role.
+    /// The service for one connection of a role.
     public BackupService forRole(long oid) {
         return new Backups(this, oid);
     }
@@ -172,6 +176,11 @@ public final class Backups implements BackupService {
     @Override
     public void finishRestore(Point point, VersionPage catalog) {
         restores.finish(point, catalog);
+        // The restored roles may refuse the driver's next call, which would end the job.
+        Long driver = restoreDriver;
+        if (driver != null) {
+            jobs.end(driver, null);
+        }
     }
 
     @Override
@@ -182,6 +191,9 @@ public final class Backups implements BackupService {
     private final class Control implements JobControl {
         @Override
         public JobControl.Status exchange(JobControl.Update update) {
+            if (update.kind() == JobSpec.Kind.RESTORE) {
+                restoreDriver = update.driver();
+            }
             return jobs.exchange(update, role);
         }
 

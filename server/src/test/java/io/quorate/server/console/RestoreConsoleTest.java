@@ -1,0 +1,114 @@
+package io.quorate.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.server.backup.BackupJob;
+import io.quorate.server.backup.JdbcGateways;
+import io.quorate.server.backup.JobContext;
+import io.quorate.server.backup.RestoreJob;
+import io.quorate.server.net.http.Request;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The job of a whole cluster's restore, during which SQL clients cannot connect.
+@Timeout(120)
+final class RestoreConsoleTest {
+    @TempDir private static Path backups;
+
+    @BeforeAll
+    static void backUp(@TempDir Path data) throws IOException, SQLException {
+        try (ServedCluster source = new ServedCluster(data);
+                Connection sql = source.connect(0, "quorate", "")) {
+            ServedCluster.run(
+                    sql, "CREATE TABLE t AS SELECT 7", "ALTER ROLE quorate PASSWORD 'secret'");
+            new BackupJob(context(source, _ -> {}), backups, 1).run(false, Duration.ZERO);
+        }
+    }
+
+    @Test
+    void theConsoleListsAndCancelsIt(@TempDir Path data) throws IOException, SQLException {
+        try (ServedCluster target = new ServedCluster(data)) {
+            Consumer<String> output =
+                    line -> {
+                        if (line.startsWith("restoring to")) {
+                            cancelInConsole(target);
+                        }
+                    };
+            assertThatThrownBy(() -> new RestoreJob(context(target, output), backups).run(null))
+                    .hasMessageContaining("due to user request");
+            assertThatThrownBy(() -> target.connect(0, "quorate", ""))
+                    .hasMessageContaining("a restore of this cluster is not finished");
+            assertThat(restoreAndListJobs(target)).containsExactly("canceled", "succeeded");
+        }
+    }
+
+    /// The restore changes the password of its own user.
+    private static List<String> restoreAndListJobs(ServedCluster target)
+            throws IOException, SQLException {
+        new RestoreJob(context(target, _ -> {}), backups).run(null);
+        try (Connection sql = target.connect(0, "quorate", "secret")) {
+            assertThat(ServedCluster.run(sql, "TABLE t")).containsExactly("7");
+            return ServedCluster.run(
+                    sql,
+                    "SELECT status FROM quorate_internal.jobs WHERE kind = 'restore' ORDER BY 1");
+        }
+    }
+
+    private static void cancelInConsole(ServedCluster cluster) {
+        try {
+            assertThat(
+                            cluster.post(
+                                            "/api/login",
+                                            "{\"user\": \"quorate\", \"password\": \"\"}")
+                                    .status())
+                    .isEqualTo(200);
+            for (String page :
+                    List.of("overview", "regions", "sizes", "statements", "transactions")) {
+                assertThat(cluster.get("/api/" + page).status()).as(page).isEqualTo(200);
+            }
+            JsonNode job =
+                    cluster.get("/api/jobs").json().findParents("kind").stream()
+                            .filter(each -> each.get("kind").asText().equals("restore"))
+                            .findFirst()
+                            .orElseThrow();
+            assertThat(cluster.post("/api/cancel-job", "{\"id\": \"all\"}").status())
+                    .isEqualTo(400);
+            Request remote =
+                    new Request(
+                            "POST",
+                            "/api/cancel-job",
+                            Map.of(),
+                            Map.of(),
+                            "",
+                            new InetSocketAddress("192.0.2.1", 1),
+                            false);
+            assertThat(new ConsoleApi(cluster.node(0)::monitor).apply(remote).status())
+                    .isEqualTo(403);
+            assertThat(cluster.post("/api/cancel-job", "{\"id\": " + job.get("id") + "}").json())
+                    .isEmpty();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private static JobContext context(ServedCluster cluster, Consumer<String> output) {
+        return JobContext.standard(
+                new JdbcGateways(List.of(cluster.url(1) + "?user=quorate&password=secret")),
+                1,
+                output);
+    }
+}
