@@ -3,7 +3,8 @@ package io.quorate.common.env;
 import java.security.SecureRandom;
 import java.util.concurrent.ThreadLocalRandom;
 
-final class MachineRandom implements RandomSource {
+/// The randomness of a real process.
+public final class MachineRandom implements RandomSource {
     private final SecureRandom secrets = new SecureRandom();
 
     @Override

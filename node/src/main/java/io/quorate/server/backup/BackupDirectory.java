@@ -1,6 +1,7 @@
 package io.quorate.server.backup;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.format.BackupFiles;
@@ -43,9 +44,10 @@ final class BackupDirectory {
     }
 
     /// Begins the folder of a new backup.
-    BackupFiles create(boolean isFull, long id, BackupFormat format) throws IOException {
+    BackupFiles create(boolean isFull, long id, BackupFormat format, RandomSource random)
+            throws IOException {
         return new BackupFiles(
-                storage, storage.create(isFull, id), format, location.keys().newCipher());
+                storage, storage.create(isFull, id), format, location.keys().newCipher(random));
     }
 
     /// Throws if another backup may have deleted files of this one.

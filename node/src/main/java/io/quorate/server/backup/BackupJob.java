@@ -141,7 +141,8 @@ public final class BackupJob {
                 directory.create(
                         parent == null,
                         id,
-                        runner.isUpgraded() ? BackupFormat.INDEXED : BackupFormat.FLAT);
+                        runner.isUpgraded() ? BackupFormat.INDEXED : BackupFormat.FLAT,
+                        context.random());
         return complete(
                 service, files, id, parent, keepHistory, () -> begin(service, files, id, parent));
     }
@@ -186,6 +187,7 @@ public final class BackupJob {
     }
 
     private void reportComplete(StoredBackup backup, Duration keepHistory, long beganNanos) {
+        runner.reportTasks();
         Block.Totals totals = backup.manifest().totals();
         context.output()
                 .accept(
@@ -210,7 +212,7 @@ public final class BackupJob {
     private StoredBackup finish(BackupService service, BackupFiles partial, Manifest manifest)
             throws IOException {
         try {
-            StoredBackup backup = StoredBackup.finish(partial, manifest);
+            StoredBackup backup = StoredBackup.finish(partial, manifest, context.random());
             directory.requireNotOvertaken(backup.files().folder());
             return backup;
         } catch (IOException | RuntimeException failure) {
@@ -301,14 +303,14 @@ public final class BackupJob {
             throws IOException {
         BackupService.Point held =
                 new BackupService.Point(from.manifest().id(), from.manifest().since());
-        Exporter exporter = new Exporter(runner, files, context.pageBytes(), from, boundaries);
+        Exporter exporter = new Exporter(runner, files, context, from, boundaries);
         renewedNanos = context.clock().nanos();
         long savedNanos = renewedNanos;
         while (exporter.advance()) {
             renewIfDue(service, held);
             if (isResumable && context.clock().nanos() - savedNanos >= CHECKPOINT_NANOS) {
                 isShared = true;
-                exporter.state().save(files);
+                exporter.state().save(files, context.random());
                 savedNanos = context.clock().nanos();
             }
         }

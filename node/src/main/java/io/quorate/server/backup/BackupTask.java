@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Tag;
+import io.quorate.common.env.RandomSource;
 import io.quorate.sql.api.BackupService;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// than once. It holds no secret.
 sealed interface BackupTask permits ExportTask, LoadTask, VerifyTask {
     /// Returns the encoded output.
-    ByteSlice run(BackupLocation location, BackupService cluster) throws IOException;
+    ByteSlice run(BackupLocation location, BackupService cluster, RandomSource random)
+            throws IOException;
 
     /// About the most memory that it holds.
     long bufferBytes();

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.server.backup.format.BackupFiles;
@@ -42,9 +43,12 @@ record ExportState(
 
     record Saved(BackupFiles files, ExportState state) {}
 
-    void save(BackupFiles files) throws IOException {
+    void save(BackupFiles files, RandomSource random) throws IOException {
         files.storage()
-                .write(files.folder(), FILE, Envelope.seal(files, Codecs.encode(CODEC, this)));
+                .write(
+                        files.folder(),
+                        FILE,
+                        Envelope.seal(files, Codecs.encode(CODEC, this), random));
     }
 
     /// Empties the checkpoint, so that nobody continues the backup.

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Tag;
+import io.quorate.common.env.RandomSource;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.server.backup.format.BackupFiles;
 import io.quorate.server.backup.format.Block;
@@ -41,8 +42,9 @@ record ExportTask(BackupFiles.Reference backup, int number, List<VersionQuery> q
     record Exported(List<Block> blocks, List<VersionQuery> rest) {}
 
     @Override
-    public ByteSlice run(BackupLocation location, BackupService cluster) throws IOException {
-        PageWriter writer = new PageWriter(location.open(backup), number);
+    public ByteSlice run(BackupLocation location, BackupService cluster, RandomSource random)
+            throws IOException {
+        PageWriter writer = new PageWriter(location.open(backup), number, random);
         Deque<VersionQuery> rest = new ArrayDeque<>(queries);
         Block.Totals written = Block.Totals.NONE;
         for (int calls = 0; calls < CALLS_MAX && !rest.isEmpty() && !isFull(written); calls++) {

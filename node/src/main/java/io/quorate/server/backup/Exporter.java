@@ -47,17 +47,20 @@ final class Exporter {
     Exporter(
             TaskRunner runner,
             BackupFiles files,
-            int pageBytes,
+            JobContext context,
             ExportState state,
             List<ByteSlice> boundaries) {
         this.runner = runner;
         this.files = files;
-        this.pageBytes = pageBytes;
+        pageBytes = context.pageBytes();
         this.boundaries = new TreeSet<>(boundaries);
         manifest = state.manifest();
         index =
                 new IndexWriter(
-                        files, Math.max(2, pageBytes / PAGE_BYTES_PER_ENTRY), manifest.blocks());
+                        files,
+                        Math.max(2, pageBytes / PAGE_BYTES_PER_ENTRY),
+                        manifest.blocks(),
+                        context.random());
         spans = new ArrayDeque<>(state.spans());
         lanesBegun = state.lanesBegun();
         long lanes = lanesBegun;
@@ -65,6 +68,7 @@ final class Exporter {
             takeLane(rest);
         }
         progress = runner.begin("copying", lanes);
+        progress.printAs("read", lanes);
         progress.add((long) lanesBegun - state.lanes().size(), manifest.totals().versions());
         for (ExportState.Lane lane : state.lanes()) {
             progress.add(0, Block.Totals.of(lane.blocks()).versions());

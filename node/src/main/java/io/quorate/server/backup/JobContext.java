@@ -2,7 +2,9 @@ package io.quorate.server.backup;
 
 import io.quorate.common.env.Clock;
 import io.quorate.common.env.MachineClock;
+import io.quorate.common.env.MachineRandom;
 import io.quorate.common.env.MachineTasks;
+import io.quorate.common.env.RandomSource;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.env.Turns;
 import io.quorate.region.SplitConfig;
@@ -18,6 +20,7 @@ public record JobContext(
         Gateways gateways,
         Tasks tasks,
         Clock clock,
+        RandomSource random,
         int parallel,
         int pageBytes,
         long regionBytes,
@@ -32,16 +35,22 @@ public record JobContext(
                         broken -> {
                             throw new IllegalStateException(broken);
                         });
-        return of(gateways, tasks, new MachineClock(), parallel, output);
+        return of(gateways, tasks, new MachineClock(), new MachineRandom(), parallel, output);
     }
 
-    /// As [#standard], on the threads and clock of a node.
+    /// As [#standard], with the threads, clock and randomness of a node.
     public static JobContext of(
-            Gateways gateways, Tasks tasks, Clock clock, int parallel, Consumer<String> output) {
+            Gateways gateways,
+            Tasks tasks,
+            Clock clock,
+            RandomSource random,
+            int parallel,
+            Consumer<String> output) {
         return new JobContext(
                 gateways,
                 tasks,
                 clock,
+                random,
                 parallel,
                 PAGE_BYTES,
                 SplitConfig.STANDARD.regionBytesMax() / 2,

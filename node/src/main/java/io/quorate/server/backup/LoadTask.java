@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Tag;
+import io.quorate.common.env.RandomSource;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.server.backup.format.BackupFiles;
@@ -36,7 +37,8 @@ record LoadTask(
     record Loaded(long records) {}
 
     @Override
-    public ByteSlice run(BackupLocation location, BackupService cluster) throws IOException {
+    public ByteSlice run(BackupLocation location, BackupService cluster, RandomSource random)
+            throws IOException {
         List<PageReader> readers = new ArrayList<>();
         for (Source source : chain) {
             readers.add(

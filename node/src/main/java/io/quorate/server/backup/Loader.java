@@ -59,7 +59,9 @@ final class Loader {
             JobControl.Restored from,
             Consumer<JobControl.Restored> checkpoint)
             throws IOException {
-        Progress progress = runner.begin("writing", totalBytes());
+        long bytes = totalBytes();
+        Progress progress = runner.begin("writing", bytes);
+        progress.printAs("wrote", Math.ceilDiv(bytes, context.regionBytes()));
         progress.add(0, from.records());
         for (StoredBackup backup : chain) {
             pull(blocksOf(backup, context.regionBytes()));

@@ -91,7 +91,8 @@ final class LocalTasks implements AutoCloseable {
                                                                 .task()
                                                                 .run(
                                                                         location,
-                                                                        task.link().service()),
+                                                                        task.link().service(),
+                                                                        context.random()),
                                                         null));
                             } catch (IOException | RuntimeException | Error thrown) {
                                 task.result().complete(new Result(ByteSlice.EMPTY, thrown));

@@ -114,10 +114,16 @@ public final class NodeTasks {
 
     private BackupTask.Answer attempt(BackupTask task, Access access, Cancellation cancellation) {
         JobContext context =
-                JobContext.of(ownNode(cancellation), env.tasks(), env.clock(), 1, log::info);
+                JobContext.of(
+                        ownNode(cancellation),
+                        env.tasks(),
+                        env.clock(),
+                        env.random(),
+                        1,
+                        log::info);
         access.users.incrementAndGet();
         try (ClusterLink link = new ClusterLink(context, 0, cancellation::isCancelled)) {
-            return new BackupTask.Done(task.run(access.open(task), link.service()));
+            return new BackupTask.Done(task.run(access.open(task), link.service(), env.random()));
         } catch (IOException | QuorateException | IllegalArgumentException thrown) {
             String problem =
                     thrown instanceof QuorateException error ? error.message() : thrown.toString();

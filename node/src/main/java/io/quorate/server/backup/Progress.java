@@ -5,7 +5,7 @@ import io.quorate.tso.api.Timestamp;
 import java.time.Instant;
 import java.util.Locale;
 
-/// Counts the work of one phase of a job, and tells the user every two seconds.
+/// Counts the work of one phase of a job.
 final class Progress {
     private static final long INTERVAL_NANOS = 2_000_000_000L;
 
@@ -15,6 +15,8 @@ final class Progress {
     private long done;
     private long records;
     private long shownNanos;
+    private String verb = "";
+    private long regions;
 
     /// @param total the work in any unit; 0 if unknown
     Progress(JobContext context, String phase, long total) {
@@ -22,6 +24,12 @@ final class Progress {
         this.phase = phase;
         this.total = total;
         shownNanos = context.clock().nanos();
+    }
+
+    /// Has [#show] print a line every two seconds, which counts the total as so many regions. Scripts may parse it.
+    void printAs(String verb, long regions) {
+        this.verb = verb;
+        this.regions = regions;
     }
 
     void add(long work, long moreRecords) {
@@ -35,15 +43,16 @@ final class Progress {
 
     void show() {
         long now = context.clock().nanos();
-        if (total > 0 && now - shownNanos >= INTERVAL_NANOS) {
+        if (regions > 0 && now - shownNanos >= INTERVAL_NANOS) {
             shownNanos = now;
             context.output()
                     .accept(
                             String.format(
                                     Locale.ROOT,
-                                    "%s: %d %%, %,d records",
-                                    phase,
-                                    100 * done / total,
+                                    "%s %d of %d regions, %,d records",
+                                    verb,
+                                    (long) ((double) done * regions / total),
+                                    regions,
                                     records));
         }
     }

@@ -14,7 +14,6 @@ import io.quorate.sql.internal.job.JobSpec;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +72,7 @@ public final class RestoreJob {
                 long records =
                         runner.asJob(
                                 link,
-                                new SecureRandom().nextLong(),
+                                context.random().nextLong(),
                                 JobSpec.Kind.RESTORE,
                                 "the cluster from " + location.storage(),
                                 () -> {
@@ -82,7 +81,7 @@ public final class RestoreJob {
                                     }
                                     return restore(chain, link, runner);
                                 });
-                reportComplete(records, began);
+                reportComplete(runner, records, began);
             }
         }
     }
@@ -158,7 +157,7 @@ public final class RestoreJob {
                             JobSpec.Kind.RESTORE,
                             part + " from " + location.storage(),
                             () -> restorePart(chain, request, link, runner));
-            reportComplete(records, began);
+            reportComplete(runner, records, began);
         }
     }
 
@@ -213,7 +212,8 @@ public final class RestoreJob {
         }
     }
 
-    private void reportComplete(long records, long beganNanos) {
+    private void reportComplete(TaskRunner runner, long records, long beganNanos) {
+        runner.reportTasks();
         context.output()
                 .accept(
                         String.format(

@@ -37,6 +37,10 @@ final class TaskRunner implements AutoCloseable {
     private long lastId;
     private long sentId;
     private long exchangedNanos;
+
+    /// When a task was last submitted or answered.
+    private long activeNanos;
+
     private long doneByNodes;
     private boolean hasWarned;
 
@@ -67,14 +71,18 @@ final class TaskRunner implements AutoCloseable {
             isUpgraded = status != null && status.isUpgraded();
             T result = body.run();
             end(null);
-            if (doneByNodes > 0) {
-                context.output()
-                        .accept("the nodes ran " + doneByNodes + " of " + lastId + " tasks");
-            }
+
             return result;
         } catch (IOException | RuntimeException failure) {
             fail(failure);
             throw failure;
+        }
+    }
+
+    /// Tells the user how many tasks the nodes ran, if any.
+    void reportTasks() {
+        if (doneByNodes > 0) {
+            context.output().accept("the nodes ran " + doneByNodes + " of " + lastId + " tasks");
         }
     }
 
@@ -114,6 +122,7 @@ final class TaskRunner implements AutoCloseable {
     }
 
     void submit(BackupTask task, Consumer<ByteSlice> callback) {
+        activeNanos = context.clock().nanos();
         LocalTasks.Pending pending = new LocalTasks.Pending(task, callback);
         if (isDistributed()) {
             offered.put(++lastId, pending);
@@ -125,7 +134,7 @@ final class TaskRunner implements AutoCloseable {
     /// Runs the callbacks of tasks that have ended, or else waits a moment. Throws the failure of a task.
     void advance() throws IOException {
         if (!local.advance()) {
-            context.tasks().parkNanos(POLL_NANOS);
+            context.tasks().parkNanos(pollNanos());
         }
         keepAlive();
     }
@@ -134,9 +143,14 @@ final class TaskRunner implements AutoCloseable {
     void keepAlive() {
         progress.show();
         if (context.clock().nanos() - exchangedNanos
-                >= (offered.isEmpty() ? REPORT_NANOS : POLL_NANOS)) {
+                >= (offered.isEmpty() ? REPORT_NANOS : pollNanos())) {
             exchange();
         }
+    }
+
+    /// Slow tasks are polled less often.
+    private long pollNanos() {
+        return Math.clamp((context.clock().nanos() - activeNanos) / 16, POLL_NANOS, REPORT_NANOS);
     }
 
     /// Sends the progress and the new tasks, and takes the answers. Throws QUERY_CANCELED after CANCEL JOB.
@@ -190,6 +204,7 @@ final class TaskRunner implements AutoCloseable {
         if (pending == null) {
             return;
         }
+        activeNanos = context.clock().nanos();
         switch (Codecs.decode(BackupTask.Answer.CODEC, answer)) {
             case BackupTask.Done(ByteSlice output) -> {
                 doneByNodes++;

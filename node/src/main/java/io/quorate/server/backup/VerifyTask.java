@@ -2,6 +2,7 @@ package io.quorate.server.backup;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Tag;
+import io.quorate.common.env.RandomSource;
 import io.quorate.server.backup.format.BackupFiles;
 import io.quorate.server.backup.format.Block;
 import io.quorate.server.backup.format.PageReader;
@@ -13,7 +14,8 @@ import java.util.List;
 @Tag(2)
 record VerifyTask(BackupFiles.Reference backup, List<Block> blocks) implements BackupTask {
     @Override
-    public ByteSlice run(BackupLocation location, BackupService cluster) throws IOException {
+    public ByteSlice run(BackupLocation location, BackupService cluster, RandomSource random)
+            throws IOException {
         new PageReader(location.open(backup), blocks, _ -> true).verify();
         return ByteSlice.EMPTY;
     }

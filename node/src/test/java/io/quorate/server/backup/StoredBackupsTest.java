@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.MachineRandom;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionPage;
 import io.quorate.server.backup.encryption.BackupKeys;
@@ -48,6 +49,7 @@ final class StoredBackupsTest {
     private static final String ROW = "a row that must stay secret";
 
     @TempDir private Path root;
+    private final MachineRandom random = new MachineRandom();
     private long lastId;
     @Parameter BackupFormat format;
 
@@ -77,9 +79,10 @@ final class StoredBackupsTest {
     @Test
     void equalPagesAreStoredDifferentlyAndDecryptOnlyInTheirPlace() throws IOException {
         BackupDirectory directory = new BackupDirectory(location(OLD_KEY));
-        BackupFiles one = directory.create(true, 1, format);
+        BackupFiles one = directory.create(true, 1, format, random);
         // In an indexed backup, the other file is that of a repeated task.
-        BackupFiles again = format == BackupFormat.FLAT ? directory.create(true, 1, format) : one;
+        BackupFiles again =
+                format == BackupFormat.FLAT ? directory.create(true, 1, format, random) : one;
         DataFile first = newFile(one, 1);
         DataFile second = newFile(one, 2);
         DataFile other = newFile(again, 1);
@@ -96,7 +99,8 @@ final class StoredBackupsTest {
         assertThat(second.decrypt(5, stored)).isNull();
         assertThat(first.decrypt(6, stored)).isNull();
         assertThat(other.decrypt(5, stored)).isNull();
-        assertThat(Envelope.seal(one, page)).isNotEqualTo(Envelope.seal(again, page));
+        assertThat(Envelope.seal(one, page, random))
+                .isNotEqualTo(Envelope.seal(again, page, random));
     }
 
     @Test
@@ -136,7 +140,7 @@ final class StoredBackupsTest {
     }
 
     private DataFile newFile(BackupFiles files, int number) {
-        return new DataFile(files, new PageWriter(files, number).add(page(0)).file());
+        return new DataFile(files, new PageWriter(files, number, random).add(page(0)).file());
     }
 
     /// Its value is the id of the last backup.
@@ -238,11 +242,12 @@ final class StoredBackupsTest {
 
     private StoredBackup write(BackupLocation location, StoredBackup parent, int minute, int pages)
             throws IOException {
-        BackupFiles files = new BackupDirectory(location).create(parent == null, ++lastId, format);
+        BackupFiles files =
+                new BackupDirectory(location).create(parent == null, ++lastId, format, random);
         Timestamp at = Timestamp.of(60_000L * minute, 0);
-        IndexWriter index = new IndexWriter(files, 4, List.of());
+        IndexWriter index = new IndexWriter(files, 4, List.of(), random);
         for (int first = 0; first < pages; first += 3) {
-            PageWriter writer = new PageWriter(files, first + 1);
+            PageWriter writer = new PageWriter(files, first + 1, random);
             for (int number = first; number < Math.min(pages, first + 3); number++) {
                 writer.add(page(number));
             }
@@ -260,7 +265,8 @@ final class StoredBackupsTest {
                         at,
                         1,
                         index.roots(),
-                        null));
+                        null),
+                random);
     }
 
     private static List<String> keysOf(StoredBackup backup) throws IOException {

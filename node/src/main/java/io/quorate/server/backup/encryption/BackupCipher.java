@@ -1,10 +1,10 @@
 package io.quorate.server.backup.encryption;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.RandomSource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
@@ -42,16 +42,16 @@ public final class BackupCipher {
         }
     }
 
-    /// A salt must never repeat, so it does not come from a seeded source.
-    static BackupCipher withRandomSalt(byte[] userKey) {
+    /// A salt must never repeat.
+    static BackupCipher withRandomSalt(byte[] userKey, RandomSource random) {
         byte[] salt = new byte[SALT_BYTES];
-        new SecureRandom().nextBytes(salt);
+        random.nextSecret(salt);
         return new BackupCipher(userKey, salt);
     }
 
     /// An unrelated cipher under the same user's key.
-    public BackupCipher withNewSalt() {
-        return withRandomSalt(userKey);
+    public BackupCipher withNewSalt(RandomSource random) {
+        return withRandomSalt(userKey, random);
     }
 
     /// The cipher under the same user's key whose salt is a file's random name.

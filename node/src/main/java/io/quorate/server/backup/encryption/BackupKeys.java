@@ -1,6 +1,7 @@
 package io.quorate.server.backup.encryption;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.RandomSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -58,8 +59,8 @@ public final class BackupKeys {
     }
 
     /// For a new backup; null without keys.
-    public @Nullable BackupCipher newCipher() {
-        return keys.isEmpty() ? null : BackupCipher.withRandomSalt(keys.getFirst());
+    public @Nullable BackupCipher newCipher(RandomSource random) {
+        return keys.isEmpty() ? null : BackupCipher.withRandomSalt(keys.getFirst(), random);
     }
 
     /// The cipher that has this [header][BackupCipher#header]; null if its key is not among these.

@@ -1,10 +1,10 @@
 package io.quorate.server.backup.format;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.RandomSource;
 import io.quorate.server.backup.encryption.BackupCipher;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -40,15 +40,15 @@ public final class DataFile {
                         : shared.forFile(name);
     }
 
-    /// A file that nobody else writes. Its key depends on its name, which therefore does not come from a seeded source.
+    /// A file that nobody else writes. Its key depends on its name, which therefore must never repeat.
     ///
     /// @param number in a flat backup, positive and given only once
-    static DataFile create(BackupFiles backup, int number) {
+    static DataFile create(BackupFiles backup, int number, RandomSource source) {
         if (backup.format() == BackupFormat.FLAT) {
             return new DataFile(backup, flatName(number));
         }
         byte[] random = new byte[RANDOM_BYTES];
-        new SecureRandom().nextBytes(random);
+        source.nextSecret(random);
         return new DataFile(
                 backup,
                 String.format(

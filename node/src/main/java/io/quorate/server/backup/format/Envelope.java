@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.encryption.BackupCipher;
@@ -21,12 +22,13 @@ public record Envelope(ByteSlice content, @Nullable BackupCipher cipher) {
     private static final int NUMBER = 0;
 
     /// The bytes to store. Call it once for a flat backup; an indexed one gets a new salt each time.
-    public static ByteSlice seal(BackupFiles backup, ByteSlice content) {
+    public static ByteSlice seal(BackupFiles backup, ByteSlice content, RandomSource random) {
         BackupCipher cipher = backup.cipher();
         if (cipher == null) {
             return withChecksum(content);
         }
-        BackupCipher own = backup.format() == BackupFormat.FLAT ? cipher : cipher.withNewSalt();
+        BackupCipher own =
+                backup.format() == BackupFormat.FLAT ? cipher : cipher.withNewSalt(random);
         return withChecksum(
                 ENCRYPTED
                         .concat(own.header())

@@ -1,5 +1,6 @@
 package io.quorate.server.backup.format;
 
+import io.quorate.common.env.RandomSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,14 +10,16 @@ import java.util.List;
 public final class IndexWriter {
     private final BackupFiles backup;
     private final int fanout;
+    private final RandomSource random;
 
     /// In key order, which is also by descending level.
     private final List<Block> roots;
 
     /// @param roots those of an earlier writer, to continue after them
-    public IndexWriter(BackupFiles backup, int fanout, List<Block> roots) {
+    public IndexWriter(BackupFiles backup, int fanout, List<Block> roots, RandomSource random) {
         this.backup = backup;
         this.fanout = fanout;
+        this.random = random;
         this.roots = new ArrayList<>(roots);
     }
 
@@ -27,7 +30,7 @@ public final class IndexWriter {
                 && roots.size() >= fanout
                 && roots.get(roots.size() - fanout).level() == roots.getLast().level()) {
             List<Block> full = roots.subList(roots.size() - fanout, roots.size());
-            Block parent = PageWriter.writeIndex(backup, full);
+            Block parent = PageWriter.writeIndex(backup, full, random);
             full.clear();
             roots.add(parent);
         }

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.BlockCompression;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codecs;
+import io.quorate.common.env.RandomSource;
 import io.quorate.region.api.VersionPage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,15 +20,16 @@ public final class PageWriter {
     private final List<Block> pages = new ArrayList<>();
 
     /// @param number begins the file's name. In a flat backup it is positive and given only once
-    public PageWriter(BackupFiles backup, int number) {
+    public PageWriter(BackupFiles backup, int number, RandomSource random) {
         this.backup = backup;
-        file = DataFile.create(backup, number);
+        file = DataFile.create(backup, number, random);
         bytes.putRaw(file.header());
     }
 
     /// Stores a file with one index block, which lists blocks of one level.
-    static Block writeIndex(BackupFiles backup, List<Block> listed) throws IOException {
-        PageWriter writer = new PageWriter(backup, 0);
+    static Block writeIndex(BackupFiles backup, List<Block> listed, RandomSource random)
+            throws IOException {
+        PageWriter writer = new PageWriter(backup, 0, random);
         Block index = writer.addIndex(listed);
         writer.store();
         return index;

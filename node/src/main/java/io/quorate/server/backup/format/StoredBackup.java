@@ -1,6 +1,7 @@
 package io.quorate.server.backup.format;
 
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.encryption.BackupKeys;
@@ -17,9 +18,11 @@ public record StoredBackup(BackupFiles files, Manifest manifest) {
     private static final int LISTED_DIGITS = 4;
 
     /// Writes the manifest, which finishes the folder.
-    public static StoredBackup finish(BackupFiles files, Manifest manifest) throws IOException {
+    public static StoredBackup finish(BackupFiles files, Manifest manifest, RandomSource random)
+            throws IOException {
         Folder finished =
-                files.storage().finish(files.folder(), Envelope.seal(files, manifest.encode()));
+                files.storage()
+                        .finish(files.folder(), Envelope.seal(files, manifest.encode(), random));
         return new StoredBackup(
                 new BackupFiles(files.storage(), finished, files.format(), files.cipher()),
                 manifest);

@@ -93,7 +93,13 @@ final class ScheduledRun {
 
     private void run() {
         JobContext context =
-                JobContext.of(node, env.tasks(), env.clock(), PARALLEL, ScheduledRun::report);
+                JobContext.of(
+                        node,
+                        env.tasks(),
+                        env.clock(),
+                        env.random(),
+                        PARALLEL,
+                        ScheduledRun::report);
         try (BackupLocation location = schedule.location().open()) {
             BackupRotation rotation = new BackupRotation(context, location, env.random()::nextLong);
             rotation.requireOwnLocation(this::isOwn, newest.folder());

@@ -5,7 +5,6 @@ import io.quorate.server.backup.BackupLocation;
 import io.quorate.server.backup.JobContext;
 import io.quorate.server.backup.Retention;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -60,8 +59,7 @@ public final class BackupCommand implements Callable<Integer> {
         Duration history = Durations.zeroOrMore("--keep-history", keepHistory);
         Duration retained = retain == null ? null : Durations.positive("--retain", retain);
         try (BackupLocation location = access.open(target)) {
-            new BackupJob(context, location, new SecureRandom().nextLong())
-                    .run(incremental, history);
+            new BackupJob(context, location, context.random().nextLong()).run(incremental, history);
             if (retained != null) {
                 Retention.apply(location, retained, context.output());
             }

@@ -302,6 +302,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
                 this,
                 world.env().tasks(),
                 world.env().clock(),
+                world.env().random(),
                 1 + random.nextInt(4),
                 (int) random.between(50, 2_000),
                 random.between(2_000, 20_000),

@@ -3,6 +3,7 @@ package io.quorate.tests.sim.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.backup.BackupLocation;
@@ -62,6 +63,8 @@ final class DistributedBackupTest {
                     fill(source);
                     source.backup(directory, false, HOUR);
                     assertThat(writers).containsOnly(0, 1, 2);
+                    assertThat(source.output.getLast())
+                            .startsWith("the cluster keeps old row versions");
                     assertThat(backupJobs(source))
                             .singleElement()
                             .asString()
@@ -155,6 +158,9 @@ final class DistributedBackupTest {
                     assertThat(writers)
                             .hasSize(listedFiles())
                             .doesNotContain(BackupCluster.COMMAND);
+                    assertThat(source.output)
+                            .anyMatch(line ->
+                                    line.matches("read \\d+ of \\d+ regions, [\\d,]+ records"));
                     assertRestored(source);
                 });
     }
@@ -245,7 +251,9 @@ final class DistributedBackupTest {
                             () -> {
                                 target.sleep(Duration.ofMillis(700));
                                 if (target.output.stream()
-                                        .anyMatch(line -> line.matches("writing: [6-9]\\d %.*"))) {
+                                        .anyMatch(line ->
+                                                line.matches(
+                                                        "wrote \\d+ of \\d+ regions, [3-5]\\d\\d records"))) {
                                     throw new QuorateException(ErrorCode.IO_ERROR, "interrupted");
                                 }
                             };
@@ -256,6 +264,28 @@ final class DistributedBackupTest {
                             .anyMatch(line -> line.matches("resuming after \\d+ records"));
                     assertThat(target.sql(SUM + "; ADMIN CHECK TABLE t"))
                             .containsExactly("600 600");
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE t SET v = 2", "DROP TABLE t"})
+    void aBackupWhoseHoldHasEndedFails(String change) {
+        with(
+                cluster(0),
+                source -> {
+                    fill(source);
+                    beforeWrite =
+                            (_, file) -> {
+                                if (file.equals("started")) {
+                                    source.sql(change);
+                                    for (int node = 0; node < source.count(); node++) {
+                                        machine(source, node).clock().jumpMillis(HOUR.toMillis());
+                                    }
+                                    source.sleep(Duration.ofSeconds(30));
+                                }
+                            };
+                    assertThatThrownBy(() -> source.backup(directory, false, HOUR))
+                            .hasMessageContaining("garbage collection has passed");
                 });
     }
 
@@ -360,10 +390,17 @@ final class DistributedBackupTest {
 
     private static void with(BackupCluster cluster, Consumer<BackupCluster> script) {
         try (cluster) {
-            cluster.client(() -> {
-                script.accept(cluster);
-                return true;
-            });
+            Promise<Boolean> done = new Promise<>();
+            cluster.world
+                    .env()
+                    .tasks()
+                    .start(
+                            "client",
+                            () -> {
+                                script.accept(cluster);
+                                done.complete(true);
+                            });
+            assertThat(cluster.world.runUntil(done::isDone, Duration.ofHours(2))).isTrue();
         }
     }
 }
