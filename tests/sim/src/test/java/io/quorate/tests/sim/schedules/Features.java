@@ -398,7 +398,10 @@ final class Features {
         g.object(
                 alter + " ADD CONSTRAINT small CHECK (n < 205)",
                 alter + " DROP CONSTRAINT IF EXISTS small");
-        g.change("CREATE INDEX added ON {table} (n)", "DROP INDEX IF EXISTS added");
+        g.change(
+                "CREATE " + g.oneOf("", "UNIQUE ") + "INDEX added ON {table} (n)",
+                "DROP INDEX IF EXISTS added");
+        g.change("ALTER TABLE {table} ALTER n TYPE int USING n + 1", "");
         g.change("TRUNCATE {table} CASCADE", "");
     }
 

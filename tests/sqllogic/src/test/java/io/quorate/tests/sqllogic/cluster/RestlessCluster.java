@@ -66,7 +66,13 @@ public final class RestlessCluster implements Database {
                             halt);
             opening.add(
                     CompletableFuture.supplyAsync(
-                            () -> new QuorateNode(env, 1, NODES, NodeFaults.NONE, heap),
+                            () ->
+                                    new QuorateNode(
+                                            new DistributingEnv(env),
+                                            1,
+                                            NODES,
+                                            NodeFaults.NONE,
+                                            heap),
                             Thread::startVirtualThread));
         }
         nodes = opening.stream().map(CompletableFuture::join).toList();
