@@ -43,7 +43,7 @@ final class Build {
     private long rowsDone;
 
     /// Whether the coordinator could still do the current round by itself instead.
-    private boolean isRepeatable = true;
+    private boolean isRepeatable;
 
     Build(BuildNode node, RowMapping mapping, BuildOwner owner, Workspace limits, long rowsTotal) {
         this.node = node;
@@ -91,6 +91,7 @@ final class Build {
             if (isRepeatable
                     && (error.code() == ErrorCode.CONFIGURATION_LIMIT_EXCEEDED
                             || error.code() == ErrorCode.DISK_FULL)) {
+                restartRound();
                 return false;
             }
             throw error;
@@ -128,6 +129,11 @@ final class Build {
             Timestamp start = isConcurrent ? snapshot : node.timestamps().get();
             ScanPhase scans = new ScanPhase(build, snapshot, start, rest, regionsMax);
             next = scans.run();
+            if (next == null) {
+                restartRound();
+                runHere(job);
+                return;
+            }
             isRepeatable = isConcurrent;
             new LoadPhase(build, scans, snapshot, start).run();
         } while (advanceTo(next));
@@ -210,7 +216,14 @@ final class Build {
         return !rest.isEmpty();
     }
 
+    /// Discards the progress that tasks have reported for the current round.
+    private void restartRound() {
+        rows.close();
+        beginRound(rest.start());
+    }
+
     private void beginRound(ByteSlice from) {
+        isRepeatable = true;
         BuildOwner.Concurrent.Round round =
                 switch (owner) {
                     case BuildOwner.Exclusive exclusive ->

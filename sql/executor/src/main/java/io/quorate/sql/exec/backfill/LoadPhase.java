@@ -10,6 +10,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.internal.job.JobStatus;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.tso.api.Timestamp;
@@ -115,7 +116,7 @@ final class LoadPhase {
                     throw new QuorateException(
                             ErrorCode.IO_ERROR,
                             "could not read the temporary files of job "
-                                    + build.job().id()
+                                    + JobStatus.numberOf(build.job().id())
                                     + " on node "
                                     + lost.iterator().next().value());
                 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The first half of a round: has the leaders of the next regions scan them until the round is full, and keeps track of
 /// their runs.
@@ -32,6 +33,7 @@ final class ScanPhase {
     private int regions;
     private long mergeBytes;
     private boolean isFull;
+    private boolean needsSession;
 
     private record Scanned(ScanTask task, NodeId node, List<ScanTask.Run> runs) {}
 
@@ -44,8 +46,8 @@ final class ScanPhase {
         plan = build.plan().encode();
     }
 
-    /// Returns the key at which the next round begins.
-    ByteSlice run() {
+    /// Returns the key at which the next round begins; null if only the session can compute some of the rows.
+    @Nullable ByteSlice run() {
         build.progress().add(BuildProgress.SCANNING, 0);
         // The scans that are under way when the round gets full add to it.
         long window =
@@ -57,7 +59,7 @@ final class ScanPhase {
             submitRegion();
         }
         build.job().tasks().awaitAll();
-        return rest.start();
+        return needsSession ? null : rest.start();
     }
 
     int regions() {
@@ -83,7 +85,7 @@ final class ScanPhase {
     }
 
     private void submitRegion() {
-        if (isFull || regions == regionsMax || rest.isEmpty()) {
+        if (isFull || needsSession || regions == regionsMax || rest.isEmpty()) {
             return;
         }
         KeyRange part = rest.intersect(build.locate(rest.start()));
@@ -121,7 +123,7 @@ final class ScanPhase {
                 });
     }
 
-    private void submit(ScanTask task, boolean isHere, TaskQueue.Callback<ScanTask.Output> then) {
+    private void submit(ScanTask task, boolean isHere, TaskQueue.Callback<ScanTask.Sorted> then) {
         build.job()
                 .tasks()
                 .submit(
@@ -129,19 +131,28 @@ final class ScanPhase {
                         build.place(task.range(), isHere),
                         () -> task,
                         (node, output) -> {
-                            if (output.hasDuplicate()) {
-                                task.run(
-                                        build.node(),
-                                        build.job().resources(),
-                                        (index, row, _) -> build.owner().duplicate(index, row));
-                                throw Check.unreachable("a repeated scan finds the same duplicate");
+                            switch (output) {
+                                case ScanTask.Sorted sorted -> {
+                                    scans.put(
+                                            task.range().start(),
+                                            new Scanned(task, node, sorted.runs()));
+                                    then.done(node, sorted);
+                                }
+                                case ScanTask.Duplicate() -> throwDuplicate(task);
+                                case ScanTask.NeedsSession() -> needsSession = true;
                             }
-                            scans.put(task.range().start(), new Scanned(task, node, output.runs()));
-                            then.done(node, output);
                         });
     }
 
-    private void count(NodeId node, ScanTask.Output output) {
+    private void throwDuplicate(ScanTask task) {
+        task.run(
+                build.node(),
+                build.job().resources(),
+                (index, row, _) -> build.owner().duplicate(index, row));
+        throw Check.unreachable("a repeated scan finds the same duplicate");
+    }
+
+    private void count(NodeId node, ScanTask.Sorted output) {
         long held =
                 runBytes.merge(
                         node,

@@ -2,6 +2,7 @@ package io.quorate.sql.exec.backfill;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.Tag;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -36,9 +37,19 @@ record ScanTask(
                     Codecs.versioned(1, ScanTask.class),
                     Codecs.versioned(1, Output.class));
 
+    sealed interface Output {}
+
     /// @param next the first row that was not read; null if none is left
-    /// @param hasDuplicate whether it stopped at a duplicate, whose error only the session can word
-    record Output(List<Run> runs, long rows, @Nullable ByteSlice next, boolean hasDuplicate) {}
+    @Tag(1)
+    record Sorted(List<Run> runs, long rows, @Nullable ByteSlice next) implements Output {}
+
+    /// It stopped at a duplicate, whose error only the session can word.
+    @Tag(2)
+    record Duplicate() implements Output {}
+
+    /// A function asked for the session, as `to_tsvector` does for a user's configuration.
+    @Tag(3)
+    record NeedsSession() implements Output {}
 
     /// Keys of one index.
     record Run(
@@ -56,10 +67,13 @@ record ScanTask(
                     (index, _, _) ->
                             new QuorateException(ErrorCode.UNIQUE_VIOLATION, index.name()));
         } catch (QuorateException error) {
-            if (error.code() != ErrorCode.UNIQUE_VIOLATION) {
-                throw error;
+            if (error.code() == ErrorCode.UNIQUE_VIOLATION) {
+                return new Duplicate();
             }
-            return new Output(List.of(), 0, null, true);
+            if (error.code() == ErrorCode.FEATURE_NOT_SUPPORTED) {
+                return new NeedsSession();
+            }
+            throw error;
         }
     }
 
@@ -84,7 +98,7 @@ record ScanTask(
             rows.read(Long.MAX_VALUE, bytesMax, row -> mapping.addTo(load, row));
             load.finish();
             node.env().metrics().counter("quorate_sql_build_scanned_rows_total").add(rows.rows());
-            return new Output(runs.written(), rows.rows(), rows.nextKey(), false);
+            return new Sorted(runs.written(), rows.rows(), rows.nextKey());
         } finally {
             rows.close();
         }

@@ -189,6 +189,10 @@ public final class TableLoad {
                 while (entries.next()) {
                     if (entries.isRepeated()) {
                         @Nullable Object[] notes = entries.notes();
+                        if (notes.length == 0) {
+                            // Two rows have one primary key, which the sink reports.
+                            continue;
+                        }
                         throw duplicates.of(
                                 descriptor,
                                 tellsColumns ? decode(entries.key(), entries.value()) : told(notes),

@@ -101,6 +101,37 @@ class DistributedBuildTest {
         assertThat(b.query(CHECK)).isEqualTo("300");
     }
 
+    /// A task writes the first copy of the row to its ascending run, and the second to its sorted run.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"INDEX ON t (v)", "INDEX ON t USING gin (terms)", "UNIQUE INDEX ON t (v)"})
+    void aDuplicateRowViolatesTheNewPrimaryKeyAndNoOtherIndex(String index) {
+        cluster.world.decline(Shortcut.LOCAL_BUILD);
+        a.run("CREATE TABLE t (id int, v int, terms int[] DEFAULT '{1}'); CREATE " + index);
+        a.run("INSERT INTO t VALUES (2), (1), (2)");
+        assertDuplicate("ALTER TABLE t ADD PRIMARY KEY (id)", "(id)=(2)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 250})
+    void theGatewayTakesOverFromTheRoundInWhichAFunctionReadsTheCatalog(int firstId) {
+        fill(true);
+        a.run("CREATE TEXT SEARCH CONFIGURATION mine (COPY = english)");
+        a.run("ALTER TABLE t ADD config regconfig DEFAULT 'english'");
+        a.run("UPDATE t SET config = 'mine' WHERE id >= " + firstId);
+        a.run("ALTER TABLE t ADD w int; UPDATE t SET w = id % 299");
+        assertDuplicate(
+                "CREATE UNIQUE INDEX ON t (w) WHERE length(to_tsvector(config, pad)) > 0",
+                "(w)=(0)");
+        a.run("CREATE INDEX ON t USING gin (to_tsvector(config, pad))");
+        a.run("CREATE INDEX CONCURRENTLY ON t USING gin (to_tsvector(config, pad))");
+        assertThat(b.query(CHECK)).isEqualTo("300");
+        a.run("ALTER TABLE t DROP CONSTRAINT t_pkey");
+        assertThat(b.query(CHECK)).isEqualTo("300");
+        assertThat(sum("quorate_sql_job_failures_total")).isOne();
+        await(() -> sum(FILES) == 0);
+    }
+
     private void assertDuplicate(String statement, String key) {
         assertThat(a.query(statement)).as(statement).isEqualTo("ERROR 23505");
         assertThat(a.lastError().message()).startsWith("could not create unique index");
@@ -180,10 +211,18 @@ class DistributedBuildTest {
     @Test
     void theFileLimitFailsOnlyABuildThatNeedsFiles() {
         fill(false);
-        a.run("SET temp_file_limit = 0; CREATE INDEX ON t (v); ALTER TABLE t ALTER v TYPE bigint");
+        a.run("SET temp_file_limit = 0; CREATE INDEX ON t (v); ALTER TABLE t ALTER v TYPE numeric");
         assertThat(a.query("SET work_mem = '64kB'; CREATE INDEX ON t (v) INCLUDE (pad)"))
                 .isEqualTo("ERROR 53400");
         assertThat(sum("quorate_sql_temporary_written_bytes")).isZero();
+        assertThat(b.query(CHECK)).isEqualTo("300");
+    }
+
+    @Test
+    void theGatewayTakesOverFromTheRoundThatExceedsTheFileLimit() {
+        fill(true);
+        a.run("UPDATE t SET pad = repeat('x', 200000) WHERE id = 280");
+        a.run("SET temp_file_limit = '100kB'; ALTER TABLE t ALTER v TYPE numeric");
         assertThat(b.query(CHECK)).isEqualTo("300");
     }
 
