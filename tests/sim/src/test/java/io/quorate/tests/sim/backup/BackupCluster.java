@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -72,6 +73,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
 
     public final SimWorld world;
     private final SimRandom random;
+    private final GarbageConfig garbage;
     private final Map<NodeId, Life> lives = new TreeMap<>();
 
     /// Runs before each call of a backup or restore.
@@ -100,12 +102,39 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     }
 
     BackupCluster(long seed, int day, VersionRange release, Cluster.Layout layout) {
+        this(seed, day, release, layout, GARBAGE, _ -> {});
+    }
+
+    /// A cluster whose Raft ticks and background rounds are rare, which makes hours cheap.
+    static BackupCluster forHours() {
+        long roundNanos = 30_000_000_000L;
+        return new BackupCluster(
+                0,
+                0,
+                VersionRange.SUPPORTED,
+                new Cluster.Layout(
+                        PlacementConfig.STANDARD,
+                        1,
+                        new SplitConfig(SPLITS.regionBytesMax(), 0, roundNanos, 0)),
+                new GarbageConfig(GARBAGE.keptMillis(), roundNanos),
+                cluster -> cluster.tickEvery(1_000));
+    }
+
+    private BackupCluster(
+            long seed,
+            int day,
+            VersionRange release,
+            Cluster.Layout layout,
+            GarbageConfig garbage,
+            Consumer<Cluster> configure) {
+        this.garbage = garbage;
         world = new SimWorld(seed);
         random = world.random("backup");
         Cluster.NODES.forEach(node -> world.machine(node).clock().jumpMillis(day * DAY_MILLIS));
         Cluster cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::start);
         cluster.collectNoGarbage();
         cluster.startAs(release);
+        configure.accept(cluster);
         cluster.mergeBy(node ->
                 lives.containsKey(node)
                         ? lives.get(node).engine().mergePolicy()
@@ -128,7 +157,7 @@ public final class BackupCluster implements Gateways, AutoCloseable {
                 UnlockedStorage.NAME, () -> bucket.apply(Cluster.NODES.indexOf(node.env().node())));
         engine.start();
         node.transactions()
-                .collectGarbage(node.tso().meta()::currentNodes, GARBAGE, engine.graveyard());
+                .collectGarbage(node.tso().meta()::currentNodes, garbage, engine.graveyard());
         lives.put(
                 node.env().node(),
                 new Life(node, world.machine(node.env().node()).env(), engine, tasks));

@@ -28,6 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -264,6 +265,35 @@ final class DistributedBackupTest {
                             .anyMatch(line -> line.matches("resuming after \\d+ records"));
                     assertThat(target.sql(SUM + "; ADMIN CHECK TABLE t"))
                             .containsExactly("600 600");
+                });
+    }
+
+    /// Needs many renewals of the hold on garbage collection.
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void aBackupOfOverAnHourHasTheRowsOfItsStart() {
+        BackupCluster cluster = BackupCluster.forHours();
+        cluster.bucket = this::location;
+        with(
+                cluster,
+                source -> {
+                    fill(source);
+                    long endNanos = source.world.nowNanos() + Duration.ofMinutes(65).toNanos();
+                    beforeWrite =
+                            (node, file) -> {
+                                if (file.equals("started")) {
+                                    source.sql("UPDATE t SET v = 2; DROP TABLE t");
+                                } else if (hasRows(file) && source.world.nowNanos() < endNanos) {
+                                    sleep(
+                                            source,
+                                            node,
+                                            Duration.ofNanos(endNanos - source.world.nowNanos()));
+                                }
+                            };
+                    source.backup(directory, false, HOUR);
+                    assertThat(source.world.nowNanos()).isGreaterThan(endNanos);
+                    assertThat(backupJobs(source)).singleElement().asString().contains("succeeded");
+                    assertRestored(source);
                 });
     }
 
