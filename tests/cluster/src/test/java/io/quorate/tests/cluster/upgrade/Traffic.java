@@ -60,6 +60,7 @@ final class Traffic {
             onEachNode("jobs", Traffic::jobs);
         }
         onEachNode("bulk writes", this::bulkWrites);
+        onEachNode("large statements", this::largeStatements);
         onEachNode("roles and databases", this::rolesAndDatabases);
         onEachNode("definitions", this::definitions);
         onEachNode("earlier definitions", this::earlierDefinitions);
@@ -252,6 +253,21 @@ final class Traffic {
         assertThat(b.value("SELECT count(*) FROM " + table)).isEqualTo("1000");
         a.run("TRUNCATE " + table);
         b.run("DROP TABLE " + table);
+    }
+
+    /// A load above 4 MiB, which becomes a job; index builds on more than 1 MiB, which run as tasks; and an update of more
+    /// than 8,192 keys, which locks in batches and commits at bulk priority.
+    private void largeStatements(Client a, Client b) throws SQLException {
+        String table = newName();
+        a.run("BEGIN", "CREATE TABLE %s (id int PRIMARY KEY, body text)".formatted(table));
+        a.copy(table, rows(0, 22_000));
+        a.run("COMMIT", "CREATE UNIQUE INDEX ON %s ((-id))".formatted(table));
+        b.run("CREATE INDEX CONCURRENTLY ON %s (length(body))".formatted(table));
+        a.run("UPDATE %s SET body = 'short' WHERE id %% 2 = 0".formatted(table));
+        assertThat(b.value("SELECT count(*) FROM " + table)).isEqualTo("22000");
+        assertThat(b.value("SELECT count(*) FROM %s WHERE length(body) = 5".formatted(table)))
+                .isEqualTo("11000");
+        b.run("ADMIN CHECK TABLE " + table, "DROP TABLE " + table);
     }
 
     private void rolesAndDatabases(Client a, Client b) throws SQLException {
