@@ -172,7 +172,14 @@ final class SimulatedCluster implements AutoCloseable {
     SimulatedCluster withRottingLogs() {
         mover = new MemberMover(world, this::leadingGroup, nodes, false);
         mover.start();
-        world.env().tasks().start("rot", () -> damageLogs(SimulatedCluster::rot));
+        world.env()
+                .tasks()
+                .start(
+                        "rot",
+                        () ->
+                                damageLogs(
+                                        SimulatedCluster::rot,
+                                        node -> world.machine(node).restart()));
         return this;
     }
 
@@ -181,11 +188,15 @@ final class SimulatedCluster implements AutoCloseable {
     SimulatedCluster withForgetfulLogs() {
         mover = new MemberMover(world, this::leadingGroup, nodes, false);
         mover.start();
-        world.env().tasks().start("forget", () -> damageLogs(SimulatedCluster::cutShort));
+        world.env()
+                .tasks()
+                .start(
+                        "forget",
+                        () -> damageLogs(SimulatedCluster::cutShort, this::restartIsolated));
         return this;
     }
 
-    private void damageLogs(BiPredicate<SimDisk, RandomSource> damage) {
+    private void damageLogs(BiPredicate<SimDisk, RandomSource> damage, Consumer<NodeId> restart) {
         RandomSource random = world.random("rot");
         while (!clientsEnd && damagedLogs < LOST_DISKS_MAX) {
             world.env().tasks().sleepNanos(random.nextInt(1_000_000_000));
@@ -195,13 +206,7 @@ final class SimulatedCluster implements AutoCloseable {
                 if (damage.test(world.machine(node).disk(), random)) {
                     damagedLogs++;
                 }
-                world.network()
-                        .partition(
-                                List.of(node),
-                                nodes.stream().filter(other -> !other.equals(node)).toList());
-                world.machine(node).restart();
-                awaitCopiesBeside(node);
-                world.network().heal();
+                restart.accept(node);
                 // Whoever has to find out that something is missing is given time to.
                 world.env().tasks().sleepNanos(2_000_000_000);
             }
@@ -210,7 +215,12 @@ final class SimulatedCluster implements AutoCloseable {
 
     /// A voter that has lost entries without knowing it could elect a member that lacks them too. No protocol survives that,
     /// so it is cut off until both others have what was committed.
-    private void awaitCopiesBeside(NodeId down) {
+    private void restartIsolated(NodeId down) {
+        world.network()
+                .partition(
+                        List.of(down),
+                        nodes.stream().filter(other -> !other.equals(down)).toList());
+        world.machine(down).restart();
         long committed = chosen.lastKey();
         long deadlineNanos = world.nowNanos() + 10_000_000_000L;
         while (lives.entrySet().stream()
@@ -220,6 +230,7 @@ final class SimulatedCluster implements AutoCloseable {
             assertThat(world.nowNanos()).as("the majority goes on").isLessThan(deadlineNanos);
             world.env().tasks().sleepNanos(10_000_000);
         }
+        world.network().heal();
     }
 
     /// Damages any record but the last of the newest file: that one looks torn.
