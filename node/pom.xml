@@ -17,6 +17,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tso</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-txn</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql-coordination</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
