@@ -8,6 +8,7 @@ import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
+import io.quorate.common.env.scheduler.Scheduler;
 import io.quorate.common.env.usage.MemoryUse;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.metrics.Latency;
@@ -138,7 +139,7 @@ public final class QuorateNode implements AutoCloseable {
             int connectionsMax,
             StorageConfig storage) {
         DataPermissions.restrict(Path.of(machine.disk().machinePath("")));
-        DescriptorBudget descriptors = DescriptorBudget.ofThisProcess(heap.nodes());
+        DescriptorBudget descriptors = descriptorBudget(machine, heap.nodes(), directory);
         ClientLimits limits =
                 new ClientLimits(heap.budget(), fitConnections(connectionsMax, descriptors));
         clientSocketsMax = limits.connectionsMax() + descriptors.loginSockets();
@@ -232,6 +233,15 @@ public final class QuorateNode implements AutoCloseable {
                         this::leadsOracle);
         directory.subscribe(this::checkMembership);
         log.info("node started node={}", env.node());
+    }
+
+    private static DescriptorBudget descriptorBudget(
+            Env machine, int nodes, NodeDirectory directory) {
+        Scheduler scheduler = machine.tasks().scheduler();
+        // Without a scheduler, each node has one event loop for clients and one for peers.
+        int eventLoops = scheduler == null ? 2 * nodes : scheduler.eventLoopCount();
+        return DescriptorBudget.ofThisProcess(nodes)
+                .withNetwork(eventLoops, Math.max(0, directory.members().size() - 1));
     }
 
     private static int fitConnections(int wanted, DescriptorBudget descriptors) {

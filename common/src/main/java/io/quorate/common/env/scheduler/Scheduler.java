@@ -70,6 +70,10 @@ public final class Scheduler {
         return peerShards.isEmpty() ? shards : peerShards;
     }
 
+    public int eventLoopCount() {
+        return shards.size() + peerShards.size();
+    }
+
     /// Whether the CPU time of event loops and urgent threads is worth its two system calls per step. With one shard, the
     /// processors are saturated before any one loop is.
     public boolean metersLoops() {

@@ -54,10 +54,13 @@ final class DescriptorLimitTest {
         }
         String shell = "umask 022; ulimit -n " + DESCRIPTORS + "; exec \"$@\"";
         List<String> command = new ArrayList<>(List.of("sh", "-c", shell, "sh"));
+        int java = command.size();
         command.addAll(
                 NodeProcesses.commandLine(
                         QuorateCommand.class.getName(),
                         List.of("start", "--pg-port=0", "--http-port=0", "--data=" + data)));
+        // The selectors of a large machine take a good part of the limit.
+        command.add(java + 1, "-XX:ActiveProcessorCount=32");
         process =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
