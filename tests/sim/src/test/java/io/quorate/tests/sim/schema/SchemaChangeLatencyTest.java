@@ -2,10 +2,14 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.region.RegionStore;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.LinkQuality;
+import io.quorate.tests.sim.Cluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /// What a migration's statements wait for, in simulated time.
@@ -23,6 +27,7 @@ final class SchemaChangeLatencyTest {
         try (Scenario scenario = new Scenario()) {
             List<Scenario.Connection> gateways =
                     List.of(scenario.connect(1), scenario.connect(2), scenario.connect(3));
+            awaitLeases(scenario);
             for (int node = 1; node <= 3; node++) {
                 scenario.machine(node).diskSpeed(new DiskSpeed(1, 1, 0));
             }
@@ -45,6 +50,20 @@ final class SchemaChangeLatencyTest {
                 }
             }
             assertThat(leastNanos / HOP_NANOS).as("messages in sequence").isLessThanOrEqualTo(72);
+        }
+    }
+
+    /// A new cluster serves before its leaders have leases, and until then confirms each read with a round of messages.
+    private static void awaitLeases(Scenario scenario) {
+        for (GroupId group : List.of(GroupId.ORACLE, RegionStore.FIRST_REGION.group())) {
+            BooleanSupplier hasLease =
+                    () ->
+                            Cluster.NODES.stream()
+                                    .map(scenario.cluster()::node)
+                                    .anyMatch(node -> node.raft().group(group).isReadable());
+            assertThat(scenario.world.runUntil(hasLease, Duration.ofSeconds(1)))
+                    .as("a lease of %s", group)
+                    .isTrue();
         }
     }
 
