@@ -71,6 +71,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -113,6 +114,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             new ConcurrentSkipListMap<>();
 
     private volatile boolean closed;
+
+    /// The splits that are applied and whose new regions are not all open yet.
+    private final AtomicInteger splitsOpening = new AtomicInteger();
 
     /// Starts the rounds of merges; set by [#manage].
     private volatile @Nullable Consumer<MergePolicy> mergeStarter;
@@ -219,7 +223,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         for (RegionDescriptor region : found) {
             open(region.id(), null);
         }
-        groups.onUnknownGroup(this::join);
+        groups.onUnknownGroup(this::invited);
         groups.onUnknownCandidate(this::joinIfFresh);
         flushLoop.start();
         sweepLoop.start();
@@ -551,8 +555,17 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 Timestamp closedAt,
                 @Nullable NodeId parentLeader) {
             Origin origin = new Origin(newestRead, closedAt, parentLeader);
+            splitsOpening.incrementAndGet();
             env.tasks()
-                    .start("open-regions", () -> born.forEach(region -> open(region.id(), origin)));
+                    .start(
+                            "open-regions",
+                            () -> {
+                                try {
+                                    born.forEach(region -> open(region.id(), origin));
+                                } finally {
+                                    splitsOpening.decrementAndGet();
+                                }
+                            });
         }
 
         @Override
@@ -650,6 +663,16 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         }
     }
 
+    /// Joins a region, unless a split's regions are about to open: it may be one of them, or come from a split in their logs,
+    /// and joining would discard its log and its right to vote. Invitations are repeated.
+    private void invited(GroupId group) {
+        whileNothingChanges(() -> {
+            if (splitsOpening.get() == 0) {
+                join(group);
+            }
+        });
+    }
+
     /// Other stores made this one a member of a region. Until its snapshot came it is a replica that
     /// knows nothing. A region that a split is about to make here again is not joined: it would forget
     /// what its log holds.
@@ -671,7 +694,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     /// A region that has no leader yet may need this store's vote.
     private void joinIfFresh(GroupId group) {
         if (isFresh(new RegionId(group.value()))) {
-            join(group);
+            invited(group);
         }
     }
 
