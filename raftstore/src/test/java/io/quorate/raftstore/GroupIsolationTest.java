@@ -8,6 +8,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.raft.message.Message;
+import io.quorate.sim.DiskSpeed;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -85,6 +86,21 @@ class GroupIsolationTest {
             release.complete(true);
             stores.world.runFor(Duration.ofSeconds(3));
             assertThat(stores.group(2, BULK).status().term()).isEqualTo(term);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, true", "60, false"})
+    void leasesOutlastASlowSyncOfBulkEntriesButNotAHangingOne(int seconds, boolean keepsLeading) {
+        try (ObservedStores stores = new ObservedStores(CONFIG, 3, GROUPS)) {
+            long term = stores.group(1, SMALL).status().term();
+            long nanos = Duration.ofSeconds(seconds).toNanos();
+            stores.machine(1).diskSpeed(new DiskSpeed(nanos, nanos, 0));
+            stores.propose(BULK, LARGE);
+            stores.world.runFor(Duration.ofSeconds(1));
+            stores.machine(1).diskSpeed(DiskSpeed.FAST);
+            stores.world.runFor(Duration.ofSeconds(13));
+            assertThat(stores.group(2, SMALL).status().term() == term).isEqualTo(keepsLeading);
         }
     }
 

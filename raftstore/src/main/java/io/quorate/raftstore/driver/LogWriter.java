@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 /// The one thread that waits for the log's disk. While it syncs, the next tasks gather; they then
 /// share one record and one sync, together with those of loops that are in the middle of a round.
 public final class LogWriter {
+    private static final String NAME = "raft-log";
     private static final int TASKS_MAX = 1024;
     private static final long IDLE_NANOS = 3_600_000_000_000L;
 
@@ -28,6 +29,10 @@ public final class LogWriter {
 
     /// A probe is passed on after a sync that ended within this time.
     private static final long SYNC_AGE_NANOS_MAX = 400_000_000L;
+
+    /// For so long after a write of bulk entries began, a probe does not wait for the disk. A load can hold up a sync for
+    /// seconds, and the next leader would have the same load.
+    private static final long BULK_GRACE_NANOS = 10_000_000_000L;
 
     /// So often a full disk is asked whether it has room again.
     private static final long FULL_DELAY_NANOS = 200_000_000L;
@@ -49,6 +54,7 @@ public final class LogWriter {
     /// Whether the writer is to be woken by the end of the last round, and not by each task.
     private volatile boolean awaitsRounds;
 
+    private volatile long bulkGraceEndNanos;
     private long lastSyncNanos;
     private long lastTidyNanos;
     private boolean stopping;
@@ -74,10 +80,11 @@ public final class LogWriter {
         this.writeBytesMax = writeBytesMax;
         this.lastSyncNanos = env.clock().nanos();
         this.lastTidyNanos = lastSyncNanos;
+        this.bulkGraceEndNanos = lastSyncNanos;
     }
 
     public Tasks.Task start() {
-        return env.tasks().startLoop("raft-log", this::run);
+        return env.tasks().startLoop(NAME, this::run);
     }
 
     public void post(WriteTask task) {
@@ -106,7 +113,11 @@ public final class LogWriter {
     }
 
     public void probe(Probe probe) {
-        mailbox.post(new Request.Probed(probe));
+        if (env.clock().nanos() - bulkGraceEndNanos < 0) {
+            probe.pass(NAME);
+        } else {
+            mailbox.post(new Request.Probed(probe));
+        }
     }
 
     /// Ends the thread after everything posted before is written, or does not fit on the disk.
@@ -239,6 +250,9 @@ public final class LogWriter {
             }
         }
         skipped.reversed().forEach(waiting::addFirst);
+        if (bulkBytes > 0) {
+            bulkGraceEndNanos = env.clock().nanos() + BULK_GRACE_NANOS;
+        }
         return taken;
     }
 
@@ -258,7 +272,7 @@ public final class LogWriter {
             log.writeSyncedMark();
             lastSyncNanos = env.clock().nanos();
         }
-        probes.forEach(probe -> probe.pass("raft-log"));
+        probes.forEach(probe -> probe.pass(NAME));
         probes.clear();
     }
 }
