@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Bulk statements on three processes and on PostgreSQL with two synchronous standbys, in turn: COPY into a new table, ANALYZE, an
-# UPDATE of a tenth of its rows, CREATE INDEX, and the latency of 100 transactions a second on another table beside a
-# CREATE TABLE AS of three tenths. A round on a tenth of the rows warms up.
+# Bulk statements on three processes and on PostgreSQL with two synchronous standbys, in turn: COPY into a new table, ANALYZE,
+# CREATE INDEX, a CREATE TABLE AS of three tenths beside 100 transactions a second on another table, and an UPDATE of a
+# tenth. A round on a tenth of the rows warms up.
 #
 #   bench/bulk.sh                    10 million rows of 100 bytes
 #   ROWS=1000000 ROW_BYTES=500 bench/bulk.sh
@@ -28,16 +28,18 @@ load() { timed load_table "$1" "$table" <"$work/rows"; }
 run() { timed ask "$1" quorate "$2"; }
 
 beside() { # port statement; adds the transactions' 99th percentile, from their scheduled start, to $percentiles
-  local writers
+  local writers began
   rm -f "$work"/latency.*
   transact "$1" -c 8 -R 100 -T 3600 -l --log-prefix "$work/latency" &
   writers=$!
-  sleep 1
+  sleep 10 # until they run steadily
+  began=$(date +%s)
   run "$1" "$2"
   kill -ALRM "$writers" # as if its time were up
   wait "$writers"
   grep -q "failed transactions: 0 " "$work/pgbench.out" || { cat "$work/pgbench.out" >&2; exit 1; }
-  percentiles+=("$(cut -d' ' -f3 "$work"/latency.* | sort -n | awk '{ at[NR] = $1 } END { print at[int(NR * 0.99)] / 1000 }')")
+  percentiles+=("$(awk -v began="$began" '$5 >= began { print $3 }' "$work"/latency.* | sort -n |
+    awk '{ at[NR] = $1 } END { print at[int(NR * 0.99)] / 1000 }')")
 }
 
 print_row() { awk -v name="$1" -v ours="$2" -v theirs="$3" 'BEGIN { printf "| %s | %d | %d | %.2f |\n", name, ours, theirs, theirs / ours }'; }
@@ -54,14 +56,17 @@ compare() { # name, function, its arguments after the port
 }
 
 round() { # table rows
-  local table=$1 percentiles=() digest="select count(*), sum(account), sum(amount), sum(length(note)) from $1_copy"
+  local table=$1 percentiles=() digest="select count(*), sum(account), sum(amount), sum(length(note)) from $1_copy
+    union all select count(*), 0, sum(amount), 0 from $1 where id <= $(($2 / 10)) order by 1"
   python3 bench/large/rows.py "$2" "$row_bytes" >"$work/rows"
   compare COPY load
   compare ANALYZE run "analyze $table"
-  compare UPDATE run "update $table set amount = amount + 1 where id <= $(($2 / 10))"
   compare "CREATE INDEX" run "create index on $table (account)"
   compare "CREATE TABLE AS" beside "create table ${table}_copy as select * from $table where id <= $(($2 * 3 / 10))"
   print_row "p99 of the transactions beside it" "${percentiles[@]}"
+  # Last, since it leaves the most background work. With the index PostgreSQL would also write an entry for each row.
+  for each in "$port" "$pg_port"; do ask "$each" quorate "drop index ${table}_account_idx"; done
+  compare UPDATE run "update $table set amount = amount + 1 where id <= $(($2 / 10))"
   expect "$port" "$digest" "$(ask "$pg_port" quorate "$digest")"
 }
 
