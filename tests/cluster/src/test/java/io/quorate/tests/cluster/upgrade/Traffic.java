@@ -60,7 +60,8 @@ final class Traffic {
             onEachNode("jobs", Traffic::jobs);
         }
         onEachNode("bulk writes", this::bulkWrites);
-        onEachNode("large statements", this::largeStatements);
+        // Once, since it leaves dozens of regions that a rebuilt node has to get.
+        onFirstNodes(1, "large statements", this::largeStatements);
         onEachNode("roles and databases", this::rolesAndDatabases);
         onEachNode("definitions", this::definitions);
         onEachNode("earlier definitions", this::earlierDefinitions);
@@ -81,7 +82,11 @@ final class Traffic {
     }
 
     private void onEachNode(String name, Step step) {
-        for (int node = 0; node < urls.size(); node++) {
+        onFirstNodes(urls.size(), name, step);
+    }
+
+    private void onFirstNodes(int count, String name, Step step) {
+        for (int node = 0; node < count; node++) {
             String first = urls.get(node);
             String second = urls.get((node + 1) % urls.size());
             String what = name + " through node " + (node + 1);
