@@ -33,10 +33,15 @@ update account set balance = balance + 1 where id = :written;
 select balance from account where id = :read;
 S
 
+# A node's first scrape loads many classes, which takes seconds under load.
+for n in 0 1 2; do
+  python3 -c "from urllib.request import urlopen; urlopen('http://127.0.0.1:$((metrics_port + n))/metrics').read()"
+done
+
 loads=()
 nodes=()
 for n in 0 1 2; do
-  "$pgbin/pgbench" -n -M prepared -f "$work/load.sql" -c "$clients" -T $((warm_up + seconds + 2)) \
+  "$pgbin/pgbench" -n -M prepared -f "$work/load.sql" -c "$clients" -T 3600 \
     -h 127.0.0.1 -p $((q_port + n)) -U quorate quorate >"$work/load$n.log" &
   loads+=($!)
   nodes+=("${started[n]}:$((metrics_port + n))")
@@ -44,6 +49,7 @@ done
 sleep "$warm_up"
 status=0
 python3 bench/threads.py "$seconds" "${nodes[@]}" || status=$?
+kill -ALRM "${loads[@]}" # as if their time were up
 for pid in "${loads[@]}"; do wait "$pid"; done
 awk '/^tps/ { sum += $3 } END { printf "%d transactions a second\n", sum }' "$work"/load?.log
 exit "$status"
