@@ -33,7 +33,8 @@ final class PartCodecs {
                             .with(1, IndexAttribute.Inverted.class)
                             .with(2, IndexAttribute.Exclusion.class)
                             .with(3, IndexAttribute.IcuVersion.class)
-                            .with(4, IndexAttribute.UnicodeClasses.class));
+                            .with(4, IndexAttribute.UnicodeClasses.class)
+                            .with(5, IndexAttribute.HashSharded.class));
 
     record QueryLayout(String sql, List<String> searchPath, List<StoredQuery.Source> sources) {}
 

@@ -42,6 +42,9 @@ public sealed interface IndexAttribute {
     /// attribute they have the ASCII classes of cluster version 3.
     record UnicodeClasses() implements IndexAttribute {}
 
+    /// The index is hash-sharded: its keys begin with a bucket that is computed from their columns.
+    record HashSharded(int buckets) implements IndexAttribute {}
+
     /// The index serves an EXCLUDE constraint. Its columns are those compared by `=`, then those compared by `&&`.
     ///
     /// @param isGist whether it was declared `USING gist`; it is an ordered index all the same

@@ -230,6 +230,12 @@ public record IndexDescriptor(
         return null;
     }
 
+    /// How many buckets its keys are spread over; 0 if it is not hash-sharded.
+    public int hashBuckets() {
+        IndexAttribute.HashSharded sharded = attribute(IndexAttribute.HashSharded.class);
+        return sharded == null ? 0 : sharded.buckets();
+    }
+
     public AccessMethod method() {
         return attribute(IndexAttribute.Inverted.class) == null
                 ? AccessMethod.BTREE
