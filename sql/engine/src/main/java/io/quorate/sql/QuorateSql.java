@@ -4,7 +4,9 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Event;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionClient;
@@ -37,6 +39,7 @@ import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.legacy.BackgroundUpgrade;
 import io.quorate.sql.ddl.online.JobResumer;
+import io.quorate.sql.ddl.region.PlacementCache;
 import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableGroups;
 import io.quorate.sql.ddl.region.TableReplicas;
@@ -125,6 +128,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     private final Delegates delegates;
     private final ForwardingNode forwarding;
     private final CatalogUpgrade upgrade = new CatalogUpgrade();
+    private final PlacementCache placements = new PlacementCache();
     private final ConnectionSlots slots;
     private final Backups backups;
     private final Logins logins;
@@ -374,9 +378,21 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         return catalog == null ? null : TableReplicas.policyOf(catalog);
     }
 
+    /// Which keys stay together, and where they are led; null until this node has loaded a schema. The same instance
+    /// while the rules are the same. Its type is internal, so any release may change it.
+    public @Nullable PlacementRules placementRules() {
+        Catalog catalog = schemas.leases().current();
+        if (catalog == null) {
+            return null;
+        }
+        return ClusterFeature.COLOCATION.isActive(env)
+                ? placements.rulesOf(catalog)
+                : PlacementRules.NONE;
+    }
+
     /// Which regions may merge, as far as the tables are concerned.
     public MergePolicy mergePolicy() {
-        return new TableBoundaries(() -> schemas.leases().current());
+        return new TableBoundaries(() -> schemas.leases().current(), placements);
     }
 
     /// Which keys automatic splits are to keep in one region.

@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RowSecurity;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.catalog.statistics.TermStatistics;
@@ -58,7 +59,8 @@ public record TableDescriptor(
         @Nullable TableStatistics statistics,
         int replicas,
         Inheritance inheritance,
-        RowSecurity rowSecurity)
+        RowSecurity rowSecurity,
+        TablePlacement placement)
         implements Relation, CatalogObject.InSchema {
 
     /// A table's row type has the table's oid, and arrays of it that oid plus this.

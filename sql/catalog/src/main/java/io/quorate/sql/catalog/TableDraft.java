@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RowSecurity;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import java.util.List;
@@ -45,7 +46,8 @@ public final class TableDraft {
                         null,
                         0,
                         Inheritance.NONE,
-                        RowSecurity.NONE));
+                        RowSecurity.NONE,
+                        TablePlacement.NONE));
     }
 
     TableDraft(TableDescriptor previous) {
@@ -128,6 +130,11 @@ public final class TableDraft {
 
     public TableDraft replicas(int count) {
         table.set(TableDescriptor::replicas).to(count);
+        return this;
+    }
+
+    public TableDraft placement(TablePlacement newPlacement) {
+        table.set(TableDescriptor::placement).to(newPlacement);
         return this;
     }
 

@@ -18,6 +18,9 @@ public final class Keys {
     /// What the keys of all tables begin with.
     public static final ByteSlice ROWS = ByteSlice.utf8("t");
 
+    /// The first key after those of all tables.
+    public static final ByteSlice ROWS_END = ByteSlice.utf8("u");
+
     private Keys() {}
 
     /// All keys of a table, whatever the index: a range for what was built together, each.

@@ -19,7 +19,7 @@ class ObjectFormatTest {
         "ROLE, 1009723548",
         "SCHEMA, 4082985100",
         "TYPE, 1887272487",
-        "TABLE, 2764451828",
+        "TABLE, 242787023",
         "SEQUENCE, 3741695771",
         "VIEW, 799788100",
         "ROUTINE, 159534590",

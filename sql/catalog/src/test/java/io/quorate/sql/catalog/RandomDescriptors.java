@@ -83,7 +83,7 @@ record RandomDescriptors(long id, Random random) {
             case "int", "Integer" -> name.equals("nextColumnId") ? 300 : random.nextInt(250);
             case "float" -> random.nextFloat();
             case "char" -> 'u';
-            case "boolean" -> random.nextBoolean();
+            case "boolean", "Boolean" -> random.nextBoolean();
             case "String" ->
                     name.equals("sql")
                             ? "statement " + id

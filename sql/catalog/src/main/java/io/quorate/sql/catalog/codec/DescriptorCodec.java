@@ -25,6 +25,7 @@ import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.Partitioning;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.catalog.part.UnboundText;
 import io.quorate.sql.catalog.statistics.TableStatistics;
@@ -49,6 +50,9 @@ public final class DescriptorCodec {
 
     /// Of a table with [RowSecurity]. It has the parts of the versions before, if only empty ones.
     private static final int WITH_ROW_SECURITY = 17;
+
+    /// Of a table with a [TablePlacement], from cluster version 4 on. It too has the parts of the versions before.
+    private static final int WITH_PLACEMENT = 18;
 
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
@@ -133,13 +137,18 @@ public final class DescriptorCodec {
 
     public static ByteSlice write(TableDescriptor table) {
         ByteWriter out = new ByteWriter(256);
-        boolean isSecured = !table.rowSecurity().equals(RowSecurity.NONE);
+        boolean isPlaced = !table.placement().equals(TablePlacement.NONE);
+        boolean isSecured = isPlaced || !table.rowSecurity().equals(RowSecurity.NONE);
         boolean hasTriggers = isSecured || !table.triggers().isEmpty();
         boolean inherits = hasTriggers || !table.inheritance().equals(Inheritance.NONE);
         out.putByte(
-                isSecured
-                        ? WITH_ROW_SECURITY
-                        : hasTriggers ? WITH_TRIGGERS : inherits ? WITH_INHERITANCE : VERSION);
+                isPlaced
+                        ? WITH_PLACEMENT
+                        : isSecured
+                                ? WITH_ROW_SECURITY
+                                : hasTriggers
+                                        ? WITH_TRIGGERS
+                                        : inherits ? WITH_INHERITANCE : VERSION);
         out.putVarLong(table.oid());
         out.putString(table.schema());
         out.putString(table.name());
@@ -173,6 +182,9 @@ public final class DescriptorCodec {
         }
         if (isSecured) {
             PartCodecs.ROW_SECURITY.write(table.rowSecurity(), out);
+        }
+        if (isPlaced) {
+            PartCodecs.PLACEMENT.write(table.placement(), out);
         }
         return out.toSlice();
     }
@@ -233,7 +245,8 @@ public final class DescriptorCodec {
                 version >= WITH_INHERITANCE
                         ? PartitionCodec.INHERITANCE.read(in)
                         : Inheritance.NONE,
-                version >= WITH_ROW_SECURITY ? PartCodecs.ROW_SECURITY.read(in) : RowSecurity.NONE);
+                version >= WITH_ROW_SECURITY ? PartCodecs.ROW_SECURITY.read(in) : RowSecurity.NONE,
+                version >= WITH_PLACEMENT ? PartCodecs.PLACEMENT.read(in) : TablePlacement.NONE);
     }
 
     public static ByteSlice write(ViewDescriptor view) {
@@ -356,12 +369,12 @@ public final class DescriptorCodec {
 
     static int version(ByteReader in) {
         int version = in.getByte();
-        if (version < 1 || version > WITH_ROW_SECURITY) {
+        if (version < 1 || version > WITH_PLACEMENT) {
             throw new CorruptBytes(
                     "a descriptor of version "
                             + version
                             + ", this release reads 1 to "
-                            + WITH_ROW_SECURITY);
+                            + WITH_PLACEMENT);
         }
         return version;
     }

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.part.IndexAttribute;
 import io.quorate.sql.catalog.part.PolicyDescriptor;
 import io.quorate.sql.catalog.part.RowSecurity;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import java.util.EnumSet;
 import java.util.List;
@@ -50,6 +51,7 @@ final class PartCodecs {
                     .with("check", Codecs.nullable(QUERY));
     static final Codec<RowSecurity> ROW_SECURITY =
             Codecs.record(RowSecurity.class).with("policies", Codecs.list(POLICY));
+    static final Codec<TablePlacement> PLACEMENT = Codecs.of(TablePlacement.class);
 
     private PartCodecs() {}
 

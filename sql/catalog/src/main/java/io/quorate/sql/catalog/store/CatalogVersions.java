@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.RowSecurity;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
@@ -91,6 +92,11 @@ public final class CatalogVersions {
             required.addIf(index.hasUnicodeClasses(), ClusterFeature.UNICODE_CLASSES);
         }
         required.addIf(!table.rowSecurity().equals(RowSecurity.NONE), ClusterFeature.ROW_SECURITY);
+        TablePlacement placement = table.placement();
+        required.addIf(
+                placement.colocate() != null || placement.colocationGroup() != null,
+                ClusterFeature.COLOCATION);
+        required.addIf(placement.leaderZone() != null, ClusterFeature.LEADER_ZONES);
         required.addIf(!table.inheritance().equals(Inheritance.NONE), ClusterFeature.INHERITANCE);
         for (ColumnDescriptor column : table.columns()) {
             required.add(column.type());

@@ -7,18 +7,24 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.row.Keys;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The boundaries that tables need: those of SPLIT AT, for as long as the table or index keeps its keys, and those
-/// between different numbers of replicas.
+/// between different numbers of replicas or preferred zones.
 ///
 /// @param catalogs gives null until this node has loaded one; then nothing merges
-public record TableBoundaries(Supplier<@Nullable Catalog> catalogs) implements MergePolicy {
+public record TableBoundaries(Supplier<@Nullable Catalog> catalogs, PlacementCache placements)
+        implements MergePolicy {
     @Override
     public boolean allows(KeyRange left, KeyRange right, boolean isManual) {
         Catalog catalog = catalogs.get();
         if (catalog == null || (isManual && isInUse(catalog, right.start()))) {
+            return false;
+        }
+        CatalogPlacement placement = placements.placementOf(catalog);
+        if (!Objects.equals(placement.zoneAt(left.start()), placement.zoneAt(right.start()))) {
             return false;
         }
         ReplicaPolicy replicas = TableReplicas.policyOf(catalog);

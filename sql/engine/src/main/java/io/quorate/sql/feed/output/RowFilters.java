@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.RowSecurity;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -60,7 +61,8 @@ public record RowFilters(
                         null,
                         0,
                         Inheritance.NONE,
-                        RowSecurity.NONE);
+                        RowSecurity.NONE,
+                        TablePlacement.NONE);
         BindContext names = new BindContext(schema.get(), List.of(), SessionFormat.DEFAULT);
         ComputedColumns computed =
                 new ComputedColumns(planner.computed(table, binder.generatedOf(table, names)));

@@ -131,6 +131,19 @@ public final class KeyEncoding {
         };
     }
 
+    /// Advances past a value of a [simple][#isSimple] type that is not NULL. Throws only [CorruptBytes], whatever the bytes.
+    public static void skipSimple(SqlType type, ByteReader reader) {
+        if (!reader.skipIf(VALUE)) {
+            throw new CorruptBytes("a key part holds no value");
+        }
+        switch (type.kind()) {
+            case NUMERIC -> NumericKey.skip(reader);
+            case TEXT, VARCHAR, CHAR, NAME, BPCHAR, CITEXT, BYTEA -> getGroups(reader);
+            case ENUM -> reader.skip(Long.BYTES);
+            default -> reader.skip(type.lengthBytes());
+        }
+    }
+
     /// Whether values are single numbers, times, texts and the like: no arrays, documents or ranges.
     public static boolean isSimple(SqlType type) {
         return switch (type.kind()) {

@@ -64,6 +64,22 @@ final class NumericKey {
         };
     }
 
+    static void skip(ByteReader reader) {
+        int kind = reader.getByte();
+        switch (kind) {
+            case NAN, POSITIVE_INFINITY, NEGATIVE_INFINITY, ZERO -> {}
+            case POSITIVE, NEGATIVE -> {
+                reader.skip(Integer.BYTES);
+                int end = kind == NEGATIVE ? 0xff : 0;
+                int pair;
+                do {
+                    pair = reader.getByte();
+                } while (pair != end);
+            }
+            default -> throw new CorruptBytes("a numeric in a key starts with " + kind);
+        }
+    }
+
     private static Numeric decodeDigits(ByteReader reader, boolean negative) {
         int turn = negative ? 0xff : 0;
         int exponent = (reader.getInt() ^ (negative ? -1 : 0)) ^ Integer.MIN_VALUE;

@@ -1,0 +1,28 @@
+package io.quorate.sql.catalog.part;
+
+import org.jspecify.annotations.Nullable;
+
+/// The storage parameters that say where a table's regions go. Null is a parameter that is not set: a partition then has
+/// its parent's.
+///
+/// @param colocate false keeps the table and its indexes out of every co-location group
+/// @param colocationGroup a label that links the tables of one owner and database as a foreign key would
+/// @param leaderZone the preferred zone of its leaders
+public record TablePlacement(
+        @Nullable Boolean colocate, @Nullable String colocationGroup, @Nullable String leaderZone) {
+    public static final TablePlacement NONE = new TablePlacement(null, null, null);
+
+    public static final String COLOCATE = "colocate";
+    public static final String COLOCATION_GROUP = "colocation_group";
+
+    /// Also the name of the setting of a database and of the cluster.
+    public static final String LEADER_ZONE = "leader_zone";
+
+    /// With the parent's parameters in place of those that are not set.
+    public TablePlacement below(TablePlacement parent) {
+        return new TablePlacement(
+                colocate == null ? parent.colocate : colocate,
+                colocationGroup == null ? parent.colocationGroup : colocationGroup,
+                leaderZone == null ? parent.leaderZone : leaderZone);
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorate.sql.ddl.region;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.internal.PlacementRules;
+import io.quorate.raftstore.internal.PlacementRules.ZoneRule;
+import io.quorate.region.api.KeyRange;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.row.Keys;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The co-location groups and preferred zones of all databases at one version of the catalog. Immutable.
+public final class CatalogPlacement {
+    private static final String NO_ZONE = "";
+
+    private final List<ColocationGroup> groups = new ArrayList<>();
+    private final String clusterZone;
+
+    /// The keys at which the zone changes, with the zone from there on. Keys that no table has go with the table before
+    /// them, so that neighbours of one zone can share a region.
+    private final NavigableMap<ByteSlice, String> zoneBorders = new TreeMap<>();
+
+    public CatalogPlacement(Catalog catalog) {
+        clusterZone = catalog.settings().getOrDefault(TablePlacement.LEADER_ZONE, NO_ZONE);
+        Map<Long, String> zones = new HashMap<>();
+        for (Schema schema : catalog.schemas()) {
+            DatabasePlacement database = new DatabasePlacement(schema);
+            groups.addAll(database.groups());
+            zones.putAll(database.zones());
+        }
+        if (!zones.isEmpty()) {
+            findZoneBorders(catalog, zones);
+        }
+    }
+
+    private void findZoneBorders(Catalog catalog, Map<Long, String> zones) {
+        NavigableMap<ByteSlice, String> starts = new TreeMap<>();
+        for (TableDescriptor table : catalog.tables()) {
+            if (!table.isPartitioned()) {
+                for (KeyRange storage : Keys.ofTable(table)) {
+                    starts.put(storage.start(), zones.getOrDefault(table.oid(), clusterZone));
+                }
+            }
+        }
+        starts.put(Keys.ROWS_END, clusterZone);
+        String previous = clusterZone;
+        for (Map.Entry<ByteSlice, String> start : starts.entrySet()) {
+            if (!start.getValue().equals(previous)) {
+                previous = start.getValue();
+                zoneBorders.put(start.getKey(), previous);
+            }
+        }
+    }
+
+    public List<ColocationGroup> groups() {
+        return List.copyOf(groups);
+    }
+
+    /// The preferred zone of a key; null for none.
+    public @Nullable String zoneAt(ByteSlice key) {
+        Map.Entry<ByteSlice, String> border = zoneBorders.floorEntry(key);
+        String zone = border == null ? clusterZone : border.getValue();
+        return zone.equals(NO_ZONE) ? null : zone;
+    }
+
+    PlacementRules rules() {
+        List<ZoneRule> rules = new ArrayList<>();
+        zoneBorders.forEach((start, zone) -> {
+            if (!zone.equals(clusterZone)) {
+                rules.add(new ZoneRule(new KeySpan(start, zoneBorders.higherKey(start)), zone));
+            }
+        });
+        return new PlacementRules(
+                groups.stream().map(ColocationGroup::keys).toList(),
+                clusterZone.equals(NO_ZONE) ? null : clusterZone,
+                rules);
+    }
+}
