@@ -32,6 +32,7 @@ import io.quorate.raftstore.driver.StoreThreads;
 import io.quorate.raftstore.driver.WriteTask;
 import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.raftstore.internal.NodeHealth;
+import io.quorate.raftstore.internal.RegionPlacement;
 import io.quorate.raftstore.liveness.LivenessLoop;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.log.LogBatch;
@@ -79,6 +80,7 @@ public final class RaftStore implements Closeable {
     private static final int LOG_BYTES_PER_CACHE_BYTE = 32;
 
     private final Env env;
+    private final RegionPlacement regionPlacement = new RegionPlacement();
     private final RaftStoreConfig config;
     private final RaftLog log;
     private final DiskReserve reserve;
@@ -391,7 +393,20 @@ public final class RaftStore implements Closeable {
             Consumer<NodeId> drained) {
         Check.that(placement == null, "placement is started once");
         cluster = directory::map;
-        placement = new PlacementLoop(env, new PlacedStore(), directory, wanted, policy, drained);
+        placement =
+                new PlacementLoop(
+                        env,
+                        new PlacedStore(),
+                        directory,
+                        wanted,
+                        policy,
+                        regionPlacement,
+                        drained);
+    }
+
+    /// Connects placement with the layers that know the keys. Not a stable API.
+    public RegionPlacement regionPlacement() {
+        return regionPlacement;
     }
 
     /// The members of the cluster as this store sees them; empty before [#place].

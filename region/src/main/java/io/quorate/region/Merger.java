@@ -7,6 +7,8 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupFeed;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.internal.RegionPlacement;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
@@ -15,6 +17,7 @@ import io.quorate.region.merge.Neighbour;
 import io.quorate.region.replica.RegionReplica;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +54,10 @@ final class Merger {
     private final Merges merges;
     private final SplitConfig config;
     private final GroupFeed.Reader changes;
+    private final RegionPlacement placement;
+
+    /// The neighbour that placement has allowed a region to take over at its next check.
+    private final Map<RegionId, RegionId> permits = new ConcurrentHashMap<>();
 
     /// The next check of each region that is led here. A running merge postpones its own target only.
     private final Map<RegionId, Turn> turns = new ConcurrentHashMap<>();
@@ -59,6 +66,9 @@ final class Merger {
             new ConcurrentSkipListSet<>(
                     Comparator.comparingLong(Turn::dueNanos).thenComparing(Turn::region));
 
+    /// The permits of this round. Owned by its thread.
+    private final Map<RegionId, RegionId> permitted = new HashMap<>();
+
     private record Turn(RegionId region, long dueNanos) {}
 
     /// @param replicas a live view
@@ -66,12 +76,14 @@ final class Merger {
             Env env,
             Map<RegionId, RegionReplica> replicas,
             GroupFeed.Reader changes,
+            RegionPlacement placement,
             RegionLeaders leaders,
             Merges merges,
             SplitConfig config) {
         this.env = env;
         this.replicas = replicas;
         this.changes = changes;
+        this.placement = placement;
         this.leaders = leaders;
         this.merges = merges;
         this.config = config;
@@ -91,8 +103,21 @@ final class Merger {
                         descriptor, replica.mergeState().isManual(), bytesOf(replica), idleNanos));
     }
 
+    /// For any thread.
+    void permit(RegionId target, RegionId source) {
+        permits.put(target, source);
+    }
+
     void round(MergePolicy policy) {
         changes.take().forEach(group -> schedule(new RegionId(group.value())));
+        permitted.clear();
+        for (RegionId id : List.copyOf(permits.keySet())) {
+            permitted.put(id, permits.remove(id));
+            RegionReplica replica = replicas.get(id);
+            if (replica != null && turns.containsKey(id)) {
+                postpone(replica.descriptor(), 0);
+            }
+        }
         long beganNanos = env.clock().nanos();
         Set<RegionId> taken = new HashSet<>();
         List<Tasks.Task> running = new ArrayList<>();
@@ -151,7 +176,8 @@ final class Merger {
         return due;
     }
 
-    /// The merge to run now, if any. Neighbours on different nodes are left to placement first.
+    /// The merge to run now, if any. Neighbours on different nodes are left to placement first, and
+    /// co-located ones need its permit.
     ///
     /// @param taken the regions in this round's merges
     private @Nullable Runnable check(
@@ -183,6 +209,11 @@ final class Merger {
             return null;
         }
         replica.seekPartner(source.id());
+        if (placement.isColocated(new KeySpan(target.range().start(), source.range().end()))
+                && !source.id().equals(permitted.get(target.id()))) {
+            checkLater(target);
+            return null;
+        }
         if (!Set.copyOf(source.replicas()).equals(Set.copyOf(target.replicas()))) {
             return null;
         }

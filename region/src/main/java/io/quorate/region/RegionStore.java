@@ -318,7 +318,15 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         Merges merges =
                 new Merges(env, engine, oracle, replicas, groups.changes().reader(), leaders);
         Merger merger =
-                new Merger(env, replicas, groups.changes().reader(), leaders, merges, config);
+                new Merger(
+                        env,
+                        replicas,
+                        groups.changes().reader(),
+                        groups.regionPlacement(),
+                        leaders,
+                        merges,
+                        config);
+        groups.regionPlacement().attach(new StoreRegions(replicas, splitter, merger, config));
         env.network().serve(Neighbour.SERVICE, (_, region) -> merger.describe(region));
         env.network()
                 .serve(

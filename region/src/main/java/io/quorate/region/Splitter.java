@@ -8,10 +8,12 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.KeyGroups;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
@@ -107,6 +109,19 @@ final class Splitter {
         }
     }
 
+    /// Splits where placement asks for it, on any thread. Keys that the region no longer has inside are left out.
+    void splitForPlacement(RegionReplica replica, List<ByteSlice> keys) {
+        RegionDescriptor region = replica.descriptor();
+        KeyRange range = region.range();
+        List<ByteSlice> inside =
+                keys.stream()
+                        .filter(key -> range.contains(key) && !key.equals(range.start()))
+                        .toList();
+        if (!inside.isEmpty()) {
+            split(region, inside, "placement");
+        }
+    }
+
     /// Answers [ReshapeRequest.Scatter]. It adds a learner, which placement then swaps for the fullest follower.
     boolean scatter(RegionId region) {
         RegionReplica replica = replicas.get(region);
@@ -152,7 +167,10 @@ final class Splitter {
                     .countIdleness(replica.isLeading(), management.split().idlePerSecondMax())) {
                 each.remove();
             }
-            if (key != null && groups.wouldSpread(region.id().group())) {
+            // Placement cuts co-located keys itself, in all members at once.
+            if (key != null
+                    && !groups.regionPlacement().isColocated(new KeySpan(key, key.successor()))
+                    && groups.wouldSpread(region.id().group())) {
                 hot.put(region, key);
             }
         }

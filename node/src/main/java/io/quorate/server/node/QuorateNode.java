@@ -208,6 +208,7 @@ public final class QuorateNode implements AutoCloseable {
         raft.limitSnapshots(sql::replicaCopyBytesPerSecond);
         Latency statements = env.metrics().latency("quorate_sql_statement_seconds");
         raft.reportStatements(() -> Arrays.stream(statements.counts()).sum());
+        raft.regionPlacement().follow(sql::placementRules);
         raft.place(directory, placement, sql::replicaPolicy, registry::drained);
         registry.register(self);
         machine.network()

@@ -8,6 +8,8 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.PlacementRules;
+import io.quorate.raftstore.internal.RegionPlacement;
 import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.Usage;
@@ -17,6 +19,7 @@ import io.quorate.raftstore.placement.scheduler.Operator;
 import io.quorate.raftstore.placement.scheduler.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -48,6 +51,7 @@ final class Coordinator {
     private final Env env;
     private final PlacementConfig config;
     private final Supplier<@Nullable ReplicaPolicy> policy;
+    private final RegionPlacement regions;
     private final Consumer<NodeId> drained;
     private final TreeMap<NodeId, Integer> drainedRounds = new TreeMap<>();
     private Home home;
@@ -60,7 +64,10 @@ final class Coordinator {
 
     /// What a plan depends on, as far as that is known without reports.
     private record Inputs(
-            List<NodeInputs> nodes, @Nullable ReplicaPolicy policy, Home.@Nullable Goal goal) {}
+            List<NodeInputs> nodes,
+            @Nullable ReplicaPolicy policy,
+            @Nullable PlacementRules rules,
+            Home.@Nullable Goal goal) {}
 
     /// @param isIdleGuest whether it is not the home, and leads groups that are all idle
     private record NodeInputs(
@@ -93,10 +100,12 @@ final class Coordinator {
             Env env,
             PlacementConfig config,
             Supplier<@Nullable ReplicaPolicy> policy,
+            RegionPlacement regions,
             Consumer<NodeId> drained) {
         this.env = env;
         this.config = config;
         this.policy = policy;
+        this.regions = regions;
         this.drained = drained;
         home = new Home(env.node());
         plans = env.metrics().counter("quorate_raftstore_placement_plans_total");
@@ -110,13 +119,15 @@ final class Coordinator {
 
     void round(Roster roster) {
         rounds++;
-        Home.Goal goal = home.round(roster);
+        PlacementRules rules = regions.rules();
+        Home.Goal goal = home.round(roster, Objects.requireNonNullElse(rules, PlacementRules.NONE));
         Inputs inputs =
                 new Inputs(
                         roster.nodes().values().stream()
                                 .map(node -> NodeInputs.of(node, goal))
                                 .toList(),
                         policy.get(),
+                        rules,
                         goal);
         boolean maySpread = rounds % ROUNDS_PER_SPREAD == 0;
         if (!inputs.equals(settled)
@@ -143,6 +154,8 @@ final class Coordinator {
                         callAll(PlacementWire.REPORT, live),
                         config,
                         inputs.policy(),
+                        inputs.rules(),
+                        regions.regions().limits(),
                         inputs.goal(),
                         maySpread);
         TreeMap<NodeId, List<Operator>> byLeader = new TreeMap<>();

@@ -1,5 +1,6 @@
 package io.quorate.raftstore.placement;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -17,6 +18,7 @@ import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.NodeHealth;
+import io.quorate.raftstore.internal.RegionPlacement;
 import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.Roster;
@@ -52,6 +54,9 @@ public final class PlacementLoop {
     /// A group with less than one in so many of a node's operations is moved whole, and need not be split.
     private static final int SPLIT_SHARE = 4;
 
+    /// A report has about so many sampled keys, divided among the groups by their load.
+    private static final int SAMPLES_PER_REPORT = 1_024;
+
     private static final long AMPLE_BYTES_MIN = 8L << 30;
     private static final long SPARE_BYTES_MIN = 1L << 30;
     private static final long RESIGN_POLL_NANOS = 20 * NANOS_PER_MILLI;
@@ -60,6 +65,7 @@ public final class PlacementLoop {
     private final Env env;
     private final PlacementConfig config;
     private final Store store;
+    private final RegionPlacement regions;
     private final NodeWatch watch;
     private final HealthWatch health;
     private final LoadMeter meter = new LoadMeter();
@@ -121,10 +127,12 @@ public final class PlacementLoop {
             NodeDirectory directory,
             PlacementConfig config,
             Supplier<@Nullable ReplicaPolicy> policy,
+            RegionPlacement regions,
             Consumer<NodeId> drained) {
         this.env = env;
         this.config = config;
         this.store = store;
+        this.regions = regions;
         pins = new Pins(env, store::group);
         changedGroups = store.changes().reader();
         requestedGroups = store.requests().reader();
@@ -150,7 +158,7 @@ public final class PlacementLoop {
                             operators.forEach(this::execute);
                             return true;
                         });
-        Coordinator coordinator = new Coordinator(env, config, policy, drained);
+        Coordinator coordinator = new Coordinator(env, config, policy, regions, drained);
         tasks =
                 List.of(
                         repeat("placement", this::look),
@@ -412,7 +420,19 @@ public final class PlacementLoop {
         long diskBytes = env.disk().totalBytes();
         return new StoreReport.Sizes(
                 diskBytes == Long.MAX_VALUE ? 0 : diskBytes,
-                led.stream().map(LocalGroup::bytes).toList());
+                led.stream().map(this::measure).toList());
+    }
+
+    private StoreReport.Measure measure(LocalGroup group) {
+        long load = meter.loadOf(group.id());
+        List<ByteSlice> all = load == 0 ? List.of() : regions.regions().sampledKeys(group.id());
+        long share = Math.ceilDiv(SAMPLES_PER_REPORT * load, Math.max(1, stats.load()));
+        int count = (int) Math.min(all.size(), share);
+        List<ByteSlice> chosen = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            chosen.add(all.get(i * all.size() / count));
+        }
+        return new StoreReport.Measure(group.bytes(), chosen);
     }
 
     /// Does not wait: the outcome shows in a later report.
@@ -444,6 +464,13 @@ public final class PlacementLoop {
                 group.offerTo(target, reason.text);
             }
             case Operator.Evict(NodeId node) -> group.evict(node);
+            case Operator.Split(List<ByteSlice> keys) ->
+                    env.tasks()
+                            .start(
+                                    "placement-split",
+                                    () -> regions.regions().split(group.id(), keys));
+            case Operator.PermitMerge(GroupId partner) ->
+                    regions.regions().permitMerge(group.id(), partner);
         }
     }
 

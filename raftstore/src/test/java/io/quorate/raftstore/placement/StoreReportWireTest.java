@@ -2,6 +2,7 @@ package io.quorate.raftstore.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.NodeId;
@@ -25,7 +26,8 @@ class StoreReportWireTest {
 
     @Test
     void aReportWithSizesHasANewVersion() {
-        assertThat(roundTrip(new StoreReport.Sizes(2L << 40, List.of(500L << 20)))).startsWith(4);
+        StoreReport.Measure led = new StoreReport.Measure(500L << 20, List.of(ByteSlice.utf8("k")));
+        assertThat(roundTrip(new StoreReport.Sizes(2L << 40, List.of(led)))).startsWith(4);
     }
 
     private static byte[] roundTrip(StoreReport.@Nullable Sizes sizes) {

@@ -15,13 +15,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the requests that a leader gets, and samples their keys while there are too many.
+/// Counts the requests that a leader gets, and samples their keys.
 ///
 /// A split helps only if it divides the load and goes on doing so. So there is none for a single hot key or a moving
 /// hot spot, nor where it would turn many one-phase commits into two-phase ones.
 public final class RegionLoad {
     private static final int HOT_ROUNDS = 10;
     private static final int SAMPLES_PER_ROUND = 64;
+
+    /// A longer key is truncated in a sample.
+    private static final int SAMPLE_BYTES_MAX = 512;
 
     /// Each side must get one in so many requests.
     private static final int SIDE_SHARE = 4;
@@ -43,9 +46,11 @@ public final class RegionLoad {
 
     private volatile long idleSinceNanos;
 
-    /// Owned by the thread that calls [#endRound], as `counted`.
-    private final List<List<Span>> hotRounds = new ArrayList<>(0);
+    /// The samples of the last rounds, oldest first.
+    private volatile List<List<Span>> rounds = List.of();
 
+    // Owned by the thread that calls endRound.
+    private int hotRounds;
     private long counted;
 
     /// The first and last key of a request.
@@ -79,6 +84,11 @@ public final class RegionLoad {
         return perSecond;
     }
 
+    /// The first keys of some requests of the last ten rounds, oldest first. For any thread.
+    public List<ByteSlice> sampledKeys() {
+        return rounds.stream().flatMap(List::stream).map(Span::first).toList();
+    }
+
     /// For how long the region was neither split nor busy, as far as this replica saw; -1 until it has led for some rounds.
     public long idleNanos() {
         if (ledRounds.get() < MEASURED_ROUNDS) {
@@ -110,28 +120,32 @@ public final class RegionLoad {
         long total = requests.sum();
         perSecond = (long) ((total - counted) * 1e9 / Math.max(1, nanos));
         counted = total;
-        if (perSecondMax == 0 || perSecond <= perSecondMax) {
+        hotRounds = perSecondMax > 0 && perSecond > perSecondMax ? hotRounds + 1 : 0;
+        if (perSecondMax == 0 || perSecond == 0) {
             sampling = null;
-            hotRounds.clear();
+            rounds = List.of();
             return null;
         }
         BlockingQueue<Span> samples = sampling;
         sampling = new LinkedBlockingQueue<>(SAMPLES_PER_ROUND);
         if (samples != null) {
-            hotRounds.add(List.copyOf(samples));
+            List<List<Span>> last = rounds;
+            List<List<Span>> kept =
+                    new ArrayList<>(last.subList(last.size() < HOT_ROUNDS ? 0 : 1, last.size()));
+            kept.add(List.copyOf(samples));
+            rounds = kept;
         }
-        if (hotRounds.size() < HOT_ROUNDS) {
+        if (hotRounds <= HOT_ROUNDS) {
             return null;
         }
+        hotRounds = 1;
         ByteSlice boundary = bestKey(groups);
-        ByteSlice key = boundary == null ? bestKey(KeyGroups.NONE) : boundary;
-        hotRounds.clear();
-        return key;
+        return boundary == null ? bestKey(KeyGroups.NONE) : boundary;
     }
 
     /// Among the starts of groups.
     private @Nullable ByteSlice bestKey(KeyGroups groups) {
-        List<Span> all = hotRounds.stream().flatMap(List::stream).toList();
+        List<Span> all = rounds.stream().flatMap(List::stream).toList();
         ByteSlice best = null;
         int bestSide = 0;
         for (Span candidate : all) {
@@ -139,8 +153,8 @@ public final class RegionLoad {
             int side = smallerSide(all, key);
             if (side > bestSide
                     && divides(all, key)
-                    && divides(hotRounds.getFirst(), key)
-                    && divides(hotRounds.getLast(), key)
+                    && divides(rounds.getFirst(), key)
+                    && divides(rounds.getLast(), key)
                     && keepsCommitsWhole(all, key)) {
                 best = key;
                 bestSide = side;
@@ -188,6 +202,11 @@ public final class RegionLoad {
     private static @Nullable Span spanOf(List<ByteSlice> keys, boolean commits) {
         return keys.isEmpty()
                 ? null
-                : new Span(Collections.min(keys), Collections.max(keys), commits);
+                : new Span(copy(Collections.min(keys)), copy(Collections.max(keys)), commits);
+    }
+
+    /// A key is a view of its whole message, which a sample must not keep alive.
+    private static ByteSlice copy(ByteSlice key) {
+        return ByteSlice.wrap(key.slice(0, Math.min(key.length(), SAMPLE_BYTES_MAX)).toByteArray());
     }
 }

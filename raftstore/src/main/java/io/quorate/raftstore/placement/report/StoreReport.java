@@ -1,5 +1,6 @@
 package io.quorate.raftstore.placement.report;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import java.util.List;
@@ -18,8 +19,12 @@ public record StoreReport(
         List<NodeId> peers,
         @Nullable Sizes sizes) {
     /// @param diskBytes the capacity of its disk; 0 if unknown
-    /// @param ledBytes the size of one replica of each group in `led`, in that order
-    public record Sizes(long diskBytes, List<Long> ledBytes) {}
+    /// @param led one for each group that it leads, in the same order
+    public record Sizes(long diskBytes, List<Measure> led) {}
+
+    /// @param bytes the size of one replica
+    /// @param sampledKeys of recent requests, oldest first
+    public record Measure(long bytes, List<ByteSlice> sampledKeys) {}
 
     /// Somebody asked for `target` to lead the group, so balancing leaves its leader alone.
     public record Pin(GroupId group, NodeId target, long ageMillis) {}

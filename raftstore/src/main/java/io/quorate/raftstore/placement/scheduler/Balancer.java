@@ -33,7 +33,7 @@ final class Balancer {
         double sum = 0;
         double squares = 0;
         for (PlannedGroup group : groups) {
-            double weight = 1.0 + group.sizeUnits;
+            double weight = (double) group.regions + group.sizeUnits;
             sum += weight;
             squares += weight * weight;
         }
@@ -50,7 +50,7 @@ final class Balancer {
         for (boolean isLoaded : new boolean[] {false, true}) {
             for (PlannedGroup group : groups) {
                 boolean awaitsSpread = isLoaded && !hasSpread && group.leader.isShort();
-                if ((group.report.load() > 0) == isLoaded
+                if ((group.load > 0) == isLoaded
                         && group.mayBeBalanced()
                         && plan.canFill(group)
                         && moveReplica(group, weightMin, awaitsSpread)) {

@@ -6,6 +6,8 @@ import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.PlacedRegions;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.StoreReport;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param reports of the nodes that answered
 /// @param policy null while it is unknown; then no group is made smaller
+/// @param rules null while they are unknown; then nothing moves for capacity or balance
 /// @param goal null if leaders stay where they are
 /// @param maySpread whether leaders may be moved for capacity in this round
 public record ClusterState(
@@ -26,6 +29,8 @@ public record ClusterState(
         List<StoreReport> reports,
         PlacementConfig config,
         @Nullable ReplicaPolicy policy,
+        @Nullable PlacementRules rules,
+        PlacedRegions.Limits limits,
         Home.@Nullable Goal goal,
         boolean maySpread) {
 

@@ -2,6 +2,7 @@ package io.quorate.raftstore.placement.scheduler;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.Roster.Sight;
 import io.quorate.raftstore.placement.report.Usage;
@@ -40,6 +41,7 @@ public final class Home {
 
     private NodeId node;
     private @Nullable Candidate candidate;
+    private PlacementRules rules = PlacementRules.NONE;
     private long rounds;
     private long candidateSinceRound;
     private long pausedUntilRound;
@@ -61,7 +63,8 @@ public final class Home {
     }
 
     /// Null while the home's usage is unknown, as before cluster version 3. Then leaders stay where they are.
-    public @Nullable Goal round(Roster roster) {
+    public @Nullable Goal round(Roster roster, PlacementRules current) {
+        rules = current;
         rounds++;
         List<Sight> live =
                 roster.nodes().values().stream()
@@ -86,17 +89,25 @@ public final class Home {
     }
 
     private void choose(Sight home, List<Sight> live) {
-        if (!home.isUsable()) {
-            live.stream()
+        String zone = rules.clusterZone();
+        List<Sight> preferred =
+                live.stream()
+                        .filter(each -> each.isUsable() && zoneOf(each).equals(zone))
+                        .filter(each -> each.isSteady() || each == home)
+                        .toList();
+        List<Sight> eligible = preferred.isEmpty() ? live : preferred;
+        if (!home.isUsable() || (!preferred.isEmpty() && !zoneOf(home).equals(zone))) {
+            String reason =
+                    home.isUsable() ? "its zone is preferred" : "the former home cannot lead";
+            eligible.stream()
                     .filter(Sight::isUsable)
                     .max(
                             Comparator.<Sight>comparingInt(each -> each.stats().leaders())
                                     .thenComparingInt(each -> each.stats().replicas()))
-                    .ifPresent(
-                            heir -> move(new Candidate(idOf(heir), "the former home cannot lead")));
+                    .ifPresent(heir -> move(new Candidate(idOf(heir), reason)));
             return;
         }
-        Candidate better = home.stats().usage() == null ? null : better(home, live);
+        Candidate better = home.stats().usage() == null ? null : better(home, live, eligible);
         if (better == null || !better.equals(candidate)) {
             candidate = better;
             candidateSinceRound = rounds;
@@ -113,9 +124,9 @@ public final class Home {
         admitted.clear();
     }
 
-    private @Nullable Candidate better(Sight home, List<Sight> live) {
+    private @Nullable Candidate better(Sight home, List<Sight> live, List<Sight> eligible) {
         List<Sight> steady =
-                live.stream().filter(each -> each.isUsable() && each.isSteady()).toList();
+                eligible.stream().filter(each -> each.isUsable() && each.isSteady()).toList();
         long groups = sum(live, each -> each.stats().leaders());
         long load = sum(live, each -> each.stats().load());
         long meanLoad = sum(live, each -> usage(each).meanLoad());
@@ -126,6 +137,7 @@ public final class Home {
                             && 2 * usage(other).meanLoad() > 3 * usage(home).meanLoad();
             boolean isComing =
                     admitted.containsKey(idOf(other))
+                            && !keepsLeadersFrom(other, home)
                             && 2 * movableLoad(other) > other.stats().load()
                             && canHold(home, groups);
             if (leadsMost && !isComing) {
@@ -159,19 +171,27 @@ public final class Home {
     }
 
     /// Whether the node has the capacity, and little load is pinned elsewhere.
-    private static boolean canLeadAll(Sight home, List<Sight> live, long groups) {
+    private boolean canLeadAll(Sight home, List<Sight> live, long groups) {
         double added = 0;
         long pinned = 0;
         boolean isOneHost = true;
         for (Sight other : live) {
             if (other != home && other.stats().load() > 0) {
                 added += useOfLeaders(other, home, groups);
-                pinned += usage(other).pinnedLoad();
+                pinned +=
+                        keepsLeadersFrom(other, home)
+                                ? other.stats().load()
+                                : usage(other).pinnedLoad();
                 isOneHost &= sharesProcessors(home, other);
             }
         }
         return 3 * pinned <= sum(live, each -> each.stats().load())
                 && (isOneHost || usage(home).sustained() + added < Usage.GATHERED_MAX);
+    }
+
+    /// Whether tables prefer the node's zone, and the home is in another.
+    private boolean keepsLeadersFrom(Sight other, Sight home) {
+        return rules.ruleZones().contains(zoneOf(other)) && !zoneOf(other).equals(zoneOf(home));
     }
 
     /// Takes whole nodes, the least used first, so that leaders that were spread together come back together.
@@ -225,6 +245,10 @@ public final class Home {
 
     private static long sum(List<Sight> nodes, ToLongFunction<Sight> measure) {
         return nodes.stream().mapToLong(measure).sum();
+    }
+
+    private static String zoneOf(Sight node) {
+        return node.record().zone();
     }
 
     private static NodeId idOf(Sight node) {

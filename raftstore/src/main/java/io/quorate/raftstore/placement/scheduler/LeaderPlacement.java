@@ -36,11 +36,12 @@ final class LeaderPlacement {
             }
             if (!group.voters.contains(home)) {
                 withoutReplica.add(group);
-            } else if (group.anchor == null || group.isAnchoredAt(home)) {
+            } else if (group.isReadyOn(home)
+                    && (group.anchor == null || group.isAnchoredAt(home))) {
                 plan.transfer(group, home, Reason.GATHER);
             }
         }
-        withoutReplica.sort(Comparator.comparingLong(group -> -group.report.load()));
+        withoutReplica.sort(Comparator.comparingLong(group -> -group.load));
         withoutReplica.forEach(this::bringReplica);
     }
 
@@ -63,12 +64,19 @@ final class LeaderPlacement {
     void spread() {
         Map<StoreTally, List<PlannedGroup>> movable = new LinkedHashMap<>();
         for (PlannedGroup group : plan.groups) {
-            if (group.leader.isShort()
-                    && group.report.load() > 0
-                    && group.report.isSettled()
-                    && group.pinned == null
-                    && !group.isBusy
-                    && !group.isPaired) {
+            if (!group.leader.isShort()
+                    || group.load == 0
+                    || group.pinned != null
+                    || group.isPaired
+                    || !group.isIndependent()) {
+                continue;
+            }
+            StoreTally incoming = group.incoming();
+            if (incoming != null && relieves(group, incoming)) {
+                // It takes several rounds to copy a slice. Its node must not be chosen again
+                // meanwhile.
+                plan.shiftLoad(group, incoming);
+            } else if (group.report.isSettled() && !group.isBusy) {
                 movable.computeIfAbsent(group.leader, _ -> new ArrayList<>()).add(group);
             }
         }
@@ -84,10 +92,11 @@ final class LeaderPlacement {
             if (source.use <= Usage.RELIEVED) {
                 return;
             }
+            List<StoreTally> ready = group.voters.stream().filter(group::isReadyOn).toList();
             StoreTally target =
-                    last != null && group.voters.contains(last) && relieves(group, last)
+                    last != null && ready.contains(last) && relieves(group, last)
                             ? last
-                            : leastUsed(group, group.voters);
+                            : leastUsed(group, ready);
             if (target != null) {
                 plan.transfer(group, target, Reason.SPREAD);
                 last = target;
@@ -110,6 +119,7 @@ final class LeaderPlacement {
     private boolean addReplica(PlannedGroup group, StoreTally target) {
         if (!group.isHealthy()
                 || group.isPaired
+                || group.incoming() != null
                 || !plan.canFill(group)
                 || !canTake(group, target)) {
             return false;
@@ -136,13 +146,24 @@ final class LeaderPlacement {
         Usage to = target.usage;
         return from != null
                 && to != null
-                && target.isUsable
-                && target.isSteady
-                && !from.sharesProcessorsWith(to)
-                && source.load - target.load > group.report.load()
-                // A passing dip in the target's use is no reason to move.
-                && source.use - Math.max(target.use, to.sustained())
-                        > from.scaledTo(to, group.use()) + USE_MARGIN;
+                && group.mayBeLedBy(target)
+                && source.load - target.load > group.load
+                && gap(source, target) > from.scaledTo(to, group.use());
+    }
+
+    /// By how much the use of `source` surely exceeds that of a node that could take its leaders; else 0.
+    static double gap(StoreTally source, StoreTally target) {
+        Usage from = source.usage;
+        Usage to = target.usage;
+        if (from == null
+                || to == null
+                || !target.isUsable
+                || !target.isSteady
+                || from.sharesProcessorsWith(to)) {
+            return 0;
+        }
+        // A passing dip in the target's use is no reason to move.
+        return Math.max(0, source.use - Math.max(target.use, to.sustained()) - USE_MARGIN);
     }
 
     private static ByteSlice startOf(PlannedGroup group) {

@@ -1,11 +1,13 @@
 package io.quorate.raftstore.placement.scheduler;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.placement.report.GroupReport;
+import java.util.List;
 
 /// One step for a group's leader. It is dropped if the group's term or members have changed since the report.
 public record Operator(GroupId group, NodeId leader, long term, Membership members, Step step) {
@@ -25,7 +27,9 @@ public record Operator(GroupId group, NodeId leader, long term, Membership membe
         PIN("it was placed by hand"),
         DECOMMISSION("this node is being decommissioned"),
         MERGE("the region moves to its neighbour's nodes for a merge"),
-        REPLICA_MOVE("this node's replica moves to another node");
+        REPLICA_MOVE("this node's replica moves to another node"),
+        SLICE("the regions of a slice have one leader"),
+        ZONE("another zone is preferred");
 
         public final String text;
 
@@ -37,6 +41,14 @@ public record Operator(GroupId group, NodeId leader, long term, Membership membe
     /// The node missed its removal from the group and still holds a replica.
     @Tag(3)
     public record Evict(NodeId node) implements Step {}
+
+    /// @param keys ascending
+    @Tag(5)
+    public record Split(List<ByteSlice> keys) implements Step {}
+
+    /// A group with co-located keys may merge with its right neighbour.
+    @Tag(6)
+    public record PermitMerge(GroupId partner) implements Step {}
 
     static Operator of(GroupReport group, Step step) {
         return new Operator(group.id(), group.leader(), group.term(), group.members(), step);

@@ -1,11 +1,14 @@
 package io.quorate.raftstore.placement.scheduler;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.PlacedRegions;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.StoreReport;
@@ -16,7 +19,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// The operators of one round, and the cluster as it will be once they are done. Enforces the limits per node.
@@ -35,9 +40,14 @@ final class Plan {
     /// Bounds how much larger or smaller than the median a disk counts. Elastic file systems report exabytes.
     private static final double DISK_RATIO_MAX = 8;
 
+    private static final StoreReport.Measure UNMEASURED = new StoreReport.Measure(0, List.of());
+
     final List<PlannedGroup> groups = new ArrayList<>();
     final List<StoreTally> usable = new ArrayList<>();
     final Targets targets;
+    final Slices slices;
+    final LeaderZones zones;
+    final MergePairs merges;
 
     /// Null if leaders stay where they are.
     final @Nullable StoreTally home;
@@ -55,18 +65,26 @@ final class Plan {
         }
         Map<GroupId, PlannedGroup> byId = readGroups();
         readDisks();
+        readPins(byId);
+        PlacementRules rules = Objects.requireNonNullElse(state.rules(), PlacementRules.NONE);
+        zones = new LeaderZones(this, rules);
+        slices = new Slices(this, rules);
+        putFollowersLast();
         groups.forEach(Plan::count);
         stores.values()
                 .forEach(node -> node.usePerLoad = node.use / (double) Math.max(1, node.load));
-        readPins(byId);
         home = readGoal();
-        pairForMerges(byId);
+        merges = new MergePairs(this, byId);
         evictStaleReplicas(byId);
         targets = new Targets(usable, SENDERS_PER_RECEIVER * state.config().fillingMax());
     }
 
     List<Operator> operators() {
         return operators;
+    }
+
+    PlacedRegions.Limits limits() {
+        return state.limits();
     }
 
     /// Whether the group's leader may fill one more learner.
@@ -77,6 +95,7 @@ final class Plan {
     /// Begins to move a replica from `source`, or to add one.
     void addLearner(PlannedGroup group, StoreTally target, @Nullable StoreTally source) {
         group.leader.outgoing++;
+        group.plannedTarget = target;
         targets.adjust(target, group.weightOn(target), 1);
         if (source != null) {
             release(group, source);
@@ -93,6 +112,14 @@ final class Plan {
         add(group, new Operator.ChangeMembers(change));
     }
 
+    void split(PlannedGroup group, SortedSet<ByteSlice> keys) {
+        add(group, new Operator.Split(List.copyOf(keys)));
+    }
+
+    void permitMerge(PlannedGroup group, GroupId partner) {
+        add(group, new Operator.PermitMerge(partner));
+    }
+
     /// Does nothing if the leader's node has reached its limit.
     void transfer(PlannedGroup group, StoreTally target, Operator.Reason reason) {
         StoreTally source = group.leader;
@@ -101,6 +128,7 @@ final class Plan {
                 || (isLoaded && source.loadedTransfers >= LOADED_TRANSFERS_MAX)) {
             return;
         }
+        group.plannedTarget = target;
         source.transfers++;
         source.loadedTransfers += isLoaded ? 1 : 0;
         if (!group.isOracle()) {
@@ -118,8 +146,8 @@ final class Plan {
     /// Notes that `target` is going to lead the group.
     void shiftLoad(PlannedGroup group, StoreTally target) {
         StoreTally source = group.leader;
-        source.load -= group.report.load();
-        target.load += group.report.load();
+        source.load -= group.load;
+        target.load += group.load;
         if (source.usage != null && target.usage != null) {
             source.use -= group.use();
             target.use += source.usage.scaledTo(target.usage, group.use());
@@ -154,7 +182,7 @@ final class Plan {
             StoreReport.Sizes sizes = hasSizes ? report.sizes() : null;
             for (int i = 0; i < report.led().size(); i++) {
                 GroupReport group = report.led().get(i);
-                long bytes = sizes == null ? 0 : sizes.ledBytes().get(i);
+                StoreReport.Measure measure = sizes == null ? UNMEASURED : sizes.led().get(i);
                 KeySpan keys = group.keys();
                 int wanted =
                         policy == null
@@ -164,7 +192,8 @@ final class Plan {
                         group.id(),
                         new PlannedGroup(
                                 group,
-                                bytes,
+                                measure.bytes(),
+                                measure.sampledKeys(),
                                 Math.max(wanted, state.config().replicas()),
                                 this::store),
                         (one, other) -> one.report.term() > other.report.term() ? one : other);
@@ -191,6 +220,14 @@ final class Plan {
                                 DISK_RATIO_MAX));
     }
 
+    /// Followers then see what is planned for their leads, and one slice is copied after the other.
+    private void putFollowersLast() {
+        List<PlannedGroup> followers =
+                groups.stream().flatMap(group -> group.followers.stream()).toList();
+        groups.removeIf(group -> group.lead != null);
+        groups.addAll(followers);
+    }
+
     private static void count(PlannedGroup group) {
         StoreTally learner = group.learner;
         if (learner != null) {
@@ -200,7 +237,7 @@ final class Plan {
         if (!group.isOracle()) {
             group.voters.forEach(voter -> voter.weight += group.weightOn(voter));
             group.leader.leaders++;
-            group.leader.load += group.report.load();
+            group.leader.load += group.load;
             if (learner != null) {
                 learner.weight += group.weightOn(learner);
             }
@@ -257,38 +294,14 @@ final class Plan {
         goal.gathered().forEach(node -> store(node).isGathered = true);
         for (PlannedGroup group : groups) {
             StoreTally leader = group.leader;
-            boolean isIdle =
-                    leader.isIdle() && group.report.isSettled() && group.report.load() == 0;
+            boolean isIdle = leader.isIdle() && group.report.isSettled() && group.load == 0;
             group.belongsHome =
                     group.pinned == null
+                            && group.isIndependent()
+                            && group.mayBeLedBy(chosen)
                             && (leader.isHome || leader.isGathered || isIdle || group.isOracle());
         }
         return chosen;
-    }
-
-    /// A group is in one pair at a time, so that no group follows an anchor that moves itself. Repairs and pins go first.
-    private void pairForMerges(Map<GroupId, PlannedGroup> byId) {
-        List<PlannedGroup> anchors =
-                groups.stream()
-                        .filter(group -> group.report.mergePartner() != null)
-                        .sorted(Comparator.comparing(group -> group.report.id()))
-                        .toList();
-        for (PlannedGroup anchor : anchors) {
-            PlannedGroup partner = byId.get(anchor.report.mergePartner());
-            if (partner != null
-                    && mayPair(anchor)
-                    && mayPair(partner)
-                    && partner.pinned == null
-                    && partner.voters.size() == anchor.voters.size()) {
-                partner.anchor = anchor;
-                partner.isPaired = true;
-                anchor.isPaired = true;
-            }
-        }
-    }
-
-    private static boolean mayPair(PlannedGroup group) {
-        return !group.isPaired && group.isHealthy() && group.voters.size() == group.wantedVoters;
     }
 
     private void evictStaleReplicas(Map<GroupId, PlannedGroup> byId) {

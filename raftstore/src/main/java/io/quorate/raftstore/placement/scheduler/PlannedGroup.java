@@ -1,7 +1,10 @@
 package io.quorate.raftstore.placement.scheduler;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.placement.report.GroupReport;
 import java.util.ArrayList;
@@ -9,7 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A group during one run of the [Scheduler].
+/// A group during one run of the [Scheduler]. The lead of a [Slice] has the load and the weight of all its regions.
 final class PlannedGroup {
     /// Reads and log entries per second from which a group is hot.
     private static final long HOT_LOAD = 50;
@@ -22,15 +25,44 @@ final class PlannedGroup {
     final List<StoreTally> voters;
     final @Nullable StoreTally learner;
     final int wantedVoters;
-    final long sizeUnits;
+    final long bytes;
+    final List<ByteSlice> sampledKeys;
+
+    /// The keys of co-location groups that it holds, in key order.
+    final List<Slice.Part> parts = new ArrayList<>(0);
+
+    /// The other regions of its slice, if it is the lead.
+    final List<PlannedGroup> followers = new ArrayList<>(0);
+
+    /// Reads and log entries per second.
+    long load;
+
+    /// The number of regions and the size that its weight stands for.
+    int regions = 1;
+
+    long sizeUnits;
+
+    /// The lead of its slice, if it follows one. That is its anchor too.
+    @Nullable PlannedGroup lead;
+
+    /// Whether it has co-located keys whose slices are unknown in this round.
+    boolean isHeld;
+
+    /// The zone that is to lead it; null for any.
+    @Nullable String zone;
+
+    /// The node that gets a replica or the leadership in this round.
+    @Nullable StoreTally plannedTarget;
+
+    private boolean isShared;
 
     /// The node that was asked to lead the group.
     @Nullable StoreTally pinned;
 
-    /// The group whose voters this one is to get, for a merge.
+    /// The group whose voters this one is to get: for a merge, or as its lead.
     @Nullable PlannedGroup anchor;
 
-    /// Whether the group has or is an anchor. It is not moved for balance then.
+    /// Whether the group is to merge with another. It is not moved for balance then.
     boolean isPaired;
 
     /// Whether the [Home] is to lead it.
@@ -40,8 +72,15 @@ final class PlannedGroup {
     boolean isBusy;
 
     PlannedGroup(
-            GroupReport report, long bytes, int wantedVoters, Function<NodeId, StoreTally> stores) {
+            GroupReport report,
+            long bytes,
+            List<ByteSlice> sampledKeys,
+            int wantedVoters,
+            Function<NodeId, StoreTally> stores) {
         this.report = report;
+        this.bytes = bytes;
+        this.sampledKeys = sampledKeys;
+        load = report.load();
         sizeUnits = bytes / UNIT_BYTES;
         this.wantedVoters = wantedVoters;
         Membership members = report.members();
@@ -55,6 +94,59 @@ final class PlannedGroup {
     /// The oracle's group is small and every transaction waits for it, so it is never moved for balance or capacity.
     boolean isOracle() {
         return report.id().equals(GroupId.ORACLE);
+    }
+
+    /// Only for a region.
+    KeySpan keys() {
+        return Check.present(report.keys(), "a region has keys");
+    }
+
+    void addPart(Slice.Part part) {
+        isShared |= !parts.isEmpty() && parts.getFirst().slice() != part.slice();
+        parts.add(part);
+    }
+
+    /// Whether it has keys of exactly one slice.
+    boolean isExclusive() {
+        return !parts.isEmpty() && !isShared;
+    }
+
+    void addFollower(PlannedGroup follower) {
+        followers.add(follower);
+        follower.lead = this;
+        follower.anchor = this;
+        load += follower.load;
+        regions += follower.regions;
+        sizeUnits += follower.sizeUnits;
+        follower.load = 0;
+        follower.regions = 0;
+        follower.sizeUnits = 0;
+    }
+
+    PlannedGroup leadOrSelf() {
+        return lead == null ? this : lead;
+    }
+
+    /// Whether placement chooses its nodes, for it and for its followers.
+    boolean isIndependent() {
+        return lead == null && !isHeld;
+    }
+
+    /// Whether the node votes in all regions of the slice, so that it can lead them at once.
+    boolean isReadyOn(StoreTally node) {
+        return voters.contains(node)
+                && followers.stream().allMatch(each -> each.voters.contains(node));
+    }
+
+    /// The node that is still getting its replicas of the slice; null if there is none.
+    @Nullable StoreTally incoming() {
+        return learner != null || followers.isEmpty()
+                ? learner
+                : voters.stream().filter(node -> !isReadyOn(node)).findFirst().orElse(null);
+    }
+
+    boolean mayBeLedBy(StoreTally node) {
+        return zone == null || zone.equals(node.zone);
     }
 
     boolean lacksVoters() {
@@ -73,29 +165,35 @@ final class PlannedGroup {
     boolean mayBeBalanced() {
         return !isBusy
                 && !isPaired
+                && isIndependent()
+                && incoming() == null
                 && (pinned == null || pinned == leader)
                 && !isOracle()
                 && isHealthy();
     }
 
     boolean isHot() {
-        return report.load() >= HOT_LOAD;
+        return load >= HOT_LOAD;
     }
 
     /// Its estimated part of its leader's use.
     double use() {
-        return leader.usePerLoad * (double) report.load();
+        return leader.usePerLoad * (double) load;
     }
 
     /// Whether the leader's own replica may move for balance. A busy leader that was spread stays.
     boolean leaderMayLeave() {
-        return pinned == null && !isPaired && !isOracle() && (report.load() == 0 || leader.isHome);
+        return pinned == null
+                && !isPaired
+                && isIndependent()
+                && !isOracle()
+                && (load == 0 || leader.isHome);
     }
 
     /// What a replica adds to a node's weight: one for itself, so that small groups are spread by number, and its size
     /// relative to the node's disk.
     long weightOn(StoreTally node) {
-        return isOracle() ? 0 : 1 + Math.round(sizeUnits * node.byteScale);
+        return isOracle() ? 0 : regions + Math.round(sizeUnits * node.byteScale);
     }
 
     /// The node's weight, as it counts when this group is balanced.
@@ -112,7 +210,7 @@ final class PlannedGroup {
         // The successor is to lead, but is in the leader's zone.
         boolean isToLead =
                 (belongsHome && successor.isHome)
-                        || (leader.isShort() && pinned == null && report.load() > 0);
+                        || (leader.isShort() && pinned == null && load > 0);
         boolean makesWay = isToLead && !keepsSpread(follower, successor);
         boolean isSurplus = leaderMayLeave() && weightOf(leader) > successor.weight;
         return (makesWay || isSurplus) && keepsSpread(leader, successor) ? leader : follower;
@@ -135,9 +233,18 @@ final class PlannedGroup {
         return count;
     }
 
-    /// Whether replacing `voter` by `successor` spreads the group over zones at least as well.
+    /// Whether replacing `voter` by `successor` spreads the group over zones at least as well, and leaves a voter in its
+    /// preferred zone.
     boolean keepsSpread(StoreTally voter, StoreTally successor) {
-        return votersIn(successor.zone, voter) <= votersIn(voter.zone, voter);
+        return votersIn(successor.zone, voter) <= votersIn(voter.zone, voter)
+                && !isNeededInZone(voter, successor);
+    }
+
+    private boolean isNeededInZone(StoreTally voter, @Nullable StoreTally successor) {
+        return voter.zone.equals(zone)
+                && !voter.isLeaving()
+                && votersIn(voter.zone, voter) == 0
+                && (successor == null || !mayBeLedBy(successor));
     }
 
     /// Whether most of the other voters are live.
@@ -154,7 +261,8 @@ final class PlannedGroup {
             boolean stays =
                     voter == leader
                             || (voter == pinned && !voter.isLeaving())
-                            || isAnchoredAt(voter);
+                            || (anchor == null && isNeededInZone(voter, successor))
+                            || (isAnchoredAt(voter) && !voter.isLeaving());
             if (!stays
                     && (weakest == null
                             || weakness(voter, successor) > weakness(weakest, successor))) {

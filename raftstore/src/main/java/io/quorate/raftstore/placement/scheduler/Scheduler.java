@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// replaces a voter in one joint change. So a group never has fewer voters because of a move. The second step is
 /// decided afresh, from what is reported then.
 ///
-/// In order of priority: finish moves, restore missing and dead voters, drain nodes, follow pins, bring together
-/// groups that are to merge, spread over zones, then [LeaderPlacement] and [Balancer].
+/// In order of priority: finish moves, restore missing and dead voters, drain nodes, follow pins, bring together groups that
+/// are to merge or form a [Slice], spread over zones, then [LeaderZones], [SliceCuts], [LeaderPlacement] and [Balancer].
 public final class Scheduler {
     private final Plan plan;
 
@@ -29,14 +29,21 @@ public final class Scheduler {
         scheduler.forEachIdle(scheduler::repair);
         scheduler.forEachIdle(scheduler::improve);
         scheduler.forEachIdle(scheduler::followPin);
+        boolean mayImprove = state.isComplete() && state.rules() != null;
         if (state.isComplete()) {
+            plan.zones.plan();
+            new SliceCuts(plan).plan(state.maySpread());
             if (plan.home != null) {
                 LeaderPlacement leaders = new LeaderPlacement(plan, plan.home);
                 leaders.gather();
-                if (state.maySpread()) {
+                if (state.maySpread() && mayImprove) {
                     leaders.spread();
                 }
             }
+        }
+        scheduler.forEachIdle(scheduler::followLead);
+        if (mayImprove) {
+            plan.merges.permit();
             new Balancer(plan).balance(state.maySpread());
         }
         return plan.operators();
@@ -75,7 +82,7 @@ public final class Scheduler {
                 && (replacesLeaver
                         || learner == group.pinned
                         || group.isAnchoredAt(learner)
-                        || group.keepsSpread(weakest, learner))) {
+                        || (group.lead == null && group.keepsSpread(weakest, learner)))) {
             plan.release(group, weakest);
             plan.change(group, MemberChange.replace(weakest.id, learner.id));
         } else {
@@ -111,7 +118,7 @@ public final class Scheduler {
             }
         } else if (group.anchor != null) {
             follow(group, group.anchor);
-        } else if (plan.targets.zoneCount() > 1 && plan.canFill(group)) {
+        } else if (plan.targets.zoneCount() > 1 && plan.canFill(group) && !group.isHeld) {
             spread(group);
         }
     }
@@ -128,6 +135,21 @@ public final class Scheduler {
         }
     }
 
+    /// A follower waits while its lead's leader changes, and so moves only once.
+    private void followLead(PlannedGroup group) {
+        PlannedGroup lead = group.lead;
+        if (lead != null && lead.plannedTarget == null && isToBeLedBy(group, lead.leader)) {
+            plan.transfer(group, lead.leader, Reason.SLICE);
+        }
+    }
+
+    private static boolean isToBeLedBy(PlannedGroup group, StoreTally node) {
+        return group.pinned == null
+                && node != group.leader
+                && node.isUsable
+                && group.voters.contains(node);
+    }
+
     private void drain(PlannedGroup group) {
         if (group.leader.isDraining && handOver(group, Reason.DECOMMISSION)) {
             return;
@@ -140,11 +162,17 @@ public final class Scheduler {
 
     /// One step towards the anchor's voters. A leader that has to go hands over as soon as it can.
     private void follow(PlannedGroup group, PlannedGroup anchor) {
+        boolean isFollower = group.lead != null;
+        if (isFollower
+                && (isToBeLedBy(group, anchor.leader)
+                        || (group.pinned != null && !anchor.voters.contains(group.pinned)))) {
+            return;
+        }
         List<StoreTally> shared = group.voters.stream().filter(group::isAnchoredAt).toList();
         if (!shared.isEmpty() && !shared.contains(group.leader)) {
             StoreTally heir = Balancer.least(shared, node -> node.leaders);
             if (heir != null) {
-                plan.transfer(group, heir, Reason.MERGE);
+                plan.transfer(group, heir, isFollower ? Reason.SLICE : Reason.MERGE);
             }
             return;
         }
@@ -168,10 +196,23 @@ public final class Scheduler {
     }
 
     private void addVoter(PlannedGroup group, @Nullable StoreTally replaced) {
-        StoreTally target = plan.canFill(group) ? plan.targets.choose(group, replaced, true) : null;
-        if (target != null) {
+        StoreTally target = plan.canFill(group) ? successor(group, replaced) : null;
+        if (target != null && plan.targets.isOpen(target)) {
             plan.addLearner(group, target, replaced);
         }
+    }
+
+    /// A follower takes a node that its lead has or is getting, so that it is copied only once.
+    private @Nullable StoreTally successor(PlannedGroup group, @Nullable StoreTally replaced) {
+        PlannedGroup lead = group.lead;
+        if (lead != null) {
+            for (StoreTally node : plan.usable) {
+                if (!group.contains(node) && (lead.contains(node) || node == lead.plannedTarget)) {
+                    return node;
+                }
+            }
+        }
+        return plan.targets.choose(group, replaced, true);
     }
 
     private void remove(PlannedGroup group, StoreTally node) {
@@ -187,11 +228,20 @@ public final class Scheduler {
     private boolean handOver(PlannedGroup group, Reason reason) {
         List<StoreTally> others =
                 group.voters.stream().filter(node -> node != group.leader).toList();
-        StoreTally heir =
-                Balancer.least(others, node -> node.isHome && !node.isShort() ? -1 : node.leaders);
+        StoreTally heir = Balancer.least(others, node -> rankAsHeir(group, node));
         if (heir != null) {
             plan.transfer(group, heir, reason);
         }
         return heir != null;
+    }
+
+    /// Lowest first: the leader of the group's slice, the home, then the preferred zone, each with the fewest leaders.
+    private static long rankAsHeir(PlannedGroup group, StoreTally node) {
+        PlannedGroup lead = group.lead;
+        if (lead != null && (node == lead.plannedTarget || node == lead.leader)) {
+            return node == lead.plannedTarget ? -3 : -2;
+        }
+        long rank = node.isHome && !node.isShort() ? -1 : node.leaders;
+        return group.mayBeLedBy(node) ? rank : rank + Integer.MAX_VALUE;
     }
 }

@@ -12,20 +12,25 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.PlacedRegions;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.StoreReport;
 import io.quorate.raftstore.placement.report.Usage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster reduced to what the scheduler sees, in which an operator takes effect at once. The first home is node 3. Fails if one leaves a group
 /// with fewer than three voters or without a live majority.
@@ -44,6 +49,13 @@ final class ModelCluster {
     private long rounds;
     int replicaMoves;
     int transfers;
+    int splits;
+
+    PlacementRules rules = PlacementRules.NONE;
+    PlacedRegions.Limits limits = new PlacedRegions.Limits(512L << 20, 1);
+
+    /// The keys of one second's requests, which set the load of the groups; null if that is set by other means.
+    @Nullable List<ByteSlice> requests;
 
     /// The load at which a node is fully used.
     long capacity = Long.MAX_VALUE;
@@ -94,6 +106,53 @@ final class ModelCluster {
                             true,
                             null));
         }
+    }
+
+    /// Adds a region with all keys on the first three nodes.
+    void addRegion() {
+        addGroups(1, 3, 0);
+    }
+
+    void revive(int node) {
+        set(record(new NodeId(node)), Liveness.LIVE);
+    }
+
+    GroupReport regionOf(ByteSlice key) {
+        return groups.stream().filter(group -> contains(group, key)).findFirst().orElseThrow();
+    }
+
+    void splitAt(ByteSlice key) {
+        int place = placeOf(regionOf(key).id());
+        GroupReport left = groups.get(place);
+        assertThat(key).isGreaterThan(left.keys().start());
+        groups.set(place, with(left, left.id(), new KeySpan(left.keys().start(), key), 0));
+        groups.add(
+                with(left, new GroupId(groups.size() + 2), new KeySpan(key, left.keys().end()), 0));
+        splits++;
+    }
+
+    void moveLeader(ByteSlice key, int node) {
+        GroupReport group = regionOf(key);
+        groups.set(placeOf(group.id()), with(group, new NodeId(node), group.members()));
+    }
+
+    private static boolean contains(GroupReport group, ByteSlice key) {
+        return group.keys().start().compareTo(key) <= 0 && group.keys().endsAfter(key);
+    }
+
+    private Map<GroupId, List<ByteSlice>> readRequests() {
+        Map<GroupId, List<ByteSlice>> byGroup = new HashMap<>();
+        if (requests != null) {
+            TreeMap<ByteSlice, GroupId> starts = new TreeMap<>();
+            for (GroupReport group : groups) {
+                starts.put(group.keys().start(), group.id());
+                byGroup.put(group.id(), new ArrayList<>());
+            }
+            requests.forEach(key -> byGroup.get(starts.floorEntry(key).getValue()).add(key));
+            groups.replaceAll(
+                    group -> with(group, group.id(), group.keys(), byGroup.get(group.id()).size()));
+        }
+        return byGroup;
     }
 
     void decommission(int node) {
@@ -193,6 +252,7 @@ final class ModelCluster {
 
     /// Begins a round.
     ClusterState state() {
+        Map<GroupId, List<ByteSlice>> samples = readRequests();
         TreeMap<NodeId, StoreReport> reports = new TreeMap<>();
         for (NodeId node : nodes.keySet()) {
             if (isLive(node)) {
@@ -214,7 +274,11 @@ final class ModelCluster {
             reports.get(group.leader()).led().add(group);
             StoreReport.Sizes sizes = reports.get(group.leader()).sizes();
             if (sizes != null) {
-                sizes.ledBytes().add(groupBytes.applyAsLong(group));
+                sizes.led()
+                        .add(
+                                new StoreReport.Measure(
+                                        groupBytes.applyAsLong(group),
+                                        samples.getOrDefault(group.id(), List.of())));
             }
             for (NodeId member : group.members().all()) {
                 if (isLive(member) && !member.equals(group.leader())) {
@@ -223,12 +287,14 @@ final class ModelCluster {
             }
         }
         reports.forEach(this::measure);
-        Home.Goal goal = home.round(new Roster(nodes));
+        Home.Goal goal = home.round(new Roster(nodes), rules);
         return new ClusterState(
                 new Roster(nodes),
                 List.copyOf(reports.values()),
                 PlacementConfig.STANDARD,
                 ReplicaPolicy.DEFAULT,
+                rules,
+                limits,
                 goal,
                 rounds++ % 10 == 0);
     }
@@ -239,7 +305,7 @@ final class ModelCluster {
             List<Operator> operators = Scheduler.plan(state());
             quiet = operators.isEmpty() ? quiet + 1 : 0;
             for (; quiet > 0 && rounds % 10 != 0; rounds++, quiet++) {
-                home.round(new Roster(nodes));
+                home.round(new Roster(nodes), rules);
             }
             if (quiet >= QUIET_ROUNDS) {
                 return;
@@ -276,6 +342,9 @@ final class ModelCluster {
             }
             case Operator.ChangeMembers(MemberChange change) ->
                     groups.set(place, with(group, group.leader(), changed(group, change)));
+            case Operator.Split(List<ByteSlice> keys) -> keys.forEach(this::splitAt);
+            case Operator.PermitMerge permit ->
+                    throw new AssertionError("nothing merges: " + permit);
             case Operator.Evict evict -> throw new AssertionError("nothing is stale: " + evict);
         }
     }
@@ -310,6 +379,11 @@ final class ModelCluster {
 
     private void set(NodeRecord node, Liveness liveness) {
         nodes.put(node.id(), new Roster.Sight(node, liveness, true, Greeting.Stats.EMPTY));
+    }
+
+    private static GroupReport with(GroupReport group, GroupId id, KeySpan keys, long load) {
+        return new GroupReport(
+                id, group.leader(), group.term(), group.members(), keys, load, true, null);
     }
 
     private static GroupReport with(GroupReport group, NodeId leader, Membership members) {

@@ -12,6 +12,8 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.PlacedRegions;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.GroupReport;
@@ -215,7 +217,14 @@ class SchedulerTest {
     private static ClusterState state(
             String nodes, @Nullable ReplicaPolicy policy, StoreReport... reports) {
         return new ClusterState(
-                roster(nodes), List.of(reports), PlacementConfig.STANDARD, policy, null, true);
+                roster(nodes),
+                List.of(reports),
+                PlacementConfig.STANDARD,
+                policy,
+                PlacementRules.NONE,
+                PlacedRegions.Limits.NONE,
+                null,
+                true);
     }
 
     private static StoreReport report(String members) {
@@ -283,6 +292,8 @@ class SchedulerTest {
 
     private static String describe(Operator operator) {
         return switch (operator.step()) {
+            case Operator.Split split -> "split " + split.keys();
+            case Operator.PermitMerge permit -> "merge " + permit.partner();
             case Operator.TransferLeader(NodeId target, _) -> "leader " + target.value();
             case Operator.Evict(NodeId node) -> "evict " + node.value();
             case Operator.ChangeMembers(MemberChange(List<MemberChange.Part> parts)) -> {

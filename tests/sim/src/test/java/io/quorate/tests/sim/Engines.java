@@ -46,6 +46,7 @@ public final class Engines {
                         node.router(),
                         1,
                         PROCESSORS);
+        node.raft().regionPlacement().follow(engine::placementRules);
         engine.start();
         Graveyard graveyard = engine.graveyard();
         graveyards.put(node.id(), graveyard);

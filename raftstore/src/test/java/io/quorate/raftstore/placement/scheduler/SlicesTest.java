@@ -1,0 +1,220 @@
+package io.quorate.raftstore.placement.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.placement.report.GroupReport;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Co-location groups in a [ModelCluster].
+class SlicesTest {
+    private static final int TENANTS = 60;
+    private static final Tenants GROUP = new Tenants(4);
+
+    @Test
+    void aGroupStaysInOneRegionWhileItsNodeHasCapacity() {
+        ModelCluster cluster = cluster(1, 6, 1);
+        load(cluster, GROUP, _ -> 2, 0.7);
+        cluster.converge();
+        assertThat(cluster.groups).hasSize(1);
+    }
+
+    @Test
+    void randomClustersSpreadWholeTenantsAndComeToRest() {
+        for (int seed = 0; seed < (Boolean.getBoolean("quorate.full") ? 100 : 8); seed++) {
+            Random random = new Random(seed);
+            int nodes = 3 + random.nextInt(10);
+            Tenants group = new Tenants(2 + random.nextInt(6));
+            ModelCluster cluster = cluster(seed, nodes, random.nextBoolean() ? 1 : 3);
+            cluster.rules = group.rules();
+            load(cluster, group, _ -> 1 + random.nextInt(3), 0.6 * nodes);
+            cluster.converge();
+            assertTogether(cluster, group, "seed " + seed);
+            assertThat(cluster.perNode(each -> List.of(each.leader()), GroupReport::load).getMax())
+                    .as("the busiest of %d nodes, seed %d", nodes, seed)
+                    .isLessThan(cluster.capacity * 9 / 10);
+            assertThat(cluster.groups).hasSizeLessThan(8 * nodes * group.tables());
+
+            if (nodes > 4) {
+                cluster.kill(1 + random.nextInt(3));
+                cluster.decommission(4);
+                cluster.converge();
+                assertTogether(cluster, group, "after losses, seed " + seed);
+            }
+        }
+    }
+
+    @Test
+    void aBusyTenantGetsASliceOfItsOwn() {
+        ModelCluster cluster = cluster(1, 3, 1);
+        load(cluster, GROUP, tenant -> tenant == 20 ? 50 : 1, 1.5);
+        cluster.converge();
+        assertTogether(cluster, GROUP, "");
+        for (int member = 0; member < GROUP.tables(); member++) {
+            assertThat(cluster.regionOf(Tenants.key(member, 20)).keys())
+                    .isEqualTo(new KeySpan(boundary(member, 20), boundary(member, 21)));
+        }
+    }
+
+    @Test
+    void ascendingValuesAreNotCut() {
+        ModelCluster cluster = cluster(1, 3, 1);
+        load(cluster, GROUP, _ -> 3, 1.5);
+        cluster.requests.sort((one, other) -> one.slice(1).compareTo(other.slice(1)));
+        cluster.converge();
+        assertThat(cluster.splits).isZero();
+    }
+
+    @Test
+    void aBusyTableBetweenTheMembersIsPlacedByItself() {
+        ModelCluster cluster = cluster(1, 6, 1);
+        load(cluster, GROUP, _ -> 2, 2.5);
+        ByteSlice outside = ByteSlice.of(5, 7);
+        cluster.requests.addAll(Collections.nCopies(60, outside));
+        Collections.shuffle(cluster.requests, new Random(1));
+        cluster.converge();
+        assertTogether(cluster, GROUP, "");
+        assertThat(cluster.regionOf(outside).keys())
+                .isEqualTo(new KeySpan(ByteSlice.of(5), ByteSlice.of(6)));
+    }
+
+    @Test
+    void aNewMemberIsCutAndJoinsTheSlicesWhereTheyAre() {
+        ModelCluster cluster = cluster(1, 6, 1);
+        load(cluster, GROUP, _ -> 2, 3.5);
+        cluster.converge();
+        List<Object> before = placesOfTenants(cluster);
+
+        Tenants grown = new Tenants(GROUP.tables() + 1);
+        cluster.rules = grown.rules();
+        cluster.converge();
+        assertTogether(cluster, grown, "");
+        assertThat(placesOfTenants(cluster)).isEqualTo(before);
+    }
+
+    @Test
+    void aRegionThatIsPlacedByHandDrawsItsSlice() {
+        ModelCluster cluster = cutAt(30);
+        cluster.moveLeader(Tenants.key(2, 40), 2);
+        cluster.pin(cluster.regionOf(Tenants.key(2, 40)));
+        cluster.converge();
+        assertTogether(cluster, GROUP, "");
+        assertThat(cluster.regionOf(Tenants.key(0, 40)).leader().value()).isEqualTo(2);
+        assertThat(cluster.regionOf(Tenants.key(0, 10)).leader().value()).isEqualTo(3);
+    }
+
+    /// The first table has 20 GiB in regions that were split by size, and the balancer has scattered them.
+    @Test
+    void aLargeGroupIsCutBySizeAndSpreadInWholeSlices() {
+        ModelCluster cluster = new ModelCluster(1);
+        cluster.addNodes(9, 3);
+        cluster.addRegion();
+        IntStream.range(0, TENANTS).forEach(tenant -> cluster.splitAt(Tenants.key(0, tenant)));
+        cluster.groupBytes = group -> group.keys().start().length() == 3 ? 340L << 20 : 0;
+        cluster.converge();
+
+        cluster.rules = GROUP.rules();
+        cluster.converge();
+        assertTogether(cluster, GROUP, "");
+        assertThat(cluster.perNode(group -> group.members().voters(), cluster.groupBytes).getMin())
+                .isGreaterThan(1L << 30);
+    }
+
+    @Test
+    void nothingIsCutOrMovedWhileARegionOfTheGroupIsMissing() {
+        ModelCluster cluster = cutAt(30);
+        cluster.moveLeader(Tenants.key(1, 40), 2);
+        assertThat(Scheduler.plan(cluster.state())).hasSize(1);
+        cluster.groups.remove(cluster.regionOf(Tenants.key(3, 40)));
+        assertThat(Scheduler.plan(cluster.state())).isEmpty();
+    }
+
+    @Test
+    void slicesMergeOnlyOnOneLeaderAndWhileTheyAreSmall() {
+        ModelCluster cluster = cutAt(30);
+        assertThat(permitsMerge(cluster)).isTrue();
+        cluster.groupBytes = _ -> 400L << 20;
+        assertThat(permitsMerge(cluster)).isFalse();
+
+        cluster = cutAt(30);
+        cluster.moveLeader(Tenants.key(2, 40), 2);
+        cluster.pin(cluster.regionOf(Tenants.key(2, 40)));
+        cluster.converge();
+        assertThat(permitsMerge(cluster)).isFalse();
+    }
+
+    private static boolean permitsMerge(ModelCluster cluster) {
+        GroupReport left = cluster.regionOf(Tenants.key(1, 0));
+        GroupId right = cluster.regionOf(Tenants.key(1, 30)).id();
+        cluster.groups.set(
+                cluster.groups.indexOf(left),
+                new GroupReport(
+                        left.id(), left.leader(), 1, left.members(), left.keys(), 0, true, right));
+        return Scheduler.plan(cluster.state()).stream()
+                .anyMatch(operator -> operator.step().equals(new Operator.PermitMerge(right)));
+    }
+
+    private static ModelCluster cutAt(int tenant) {
+        ModelCluster cluster = cluster(1, 3, 1);
+        for (int member = 0; member < GROUP.tables(); member++) {
+            cluster.splitAt(GROUP.members().get(member).start());
+            cluster.splitAt(boundary(member, tenant));
+        }
+        cluster.converge();
+        return cluster;
+    }
+
+    private static ByteSlice boundary(int member, int tenant) {
+        return GROUP.keyOf(member, ByteSlice.of(tenant));
+    }
+
+    private static ModelCluster cluster(long seed, int nodes, int zones) {
+        ModelCluster cluster = new ModelCluster(seed);
+        cluster.addNodes(nodes, zones);
+        cluster.addRegion();
+        cluster.rules = GROUP.rules();
+        return cluster;
+    }
+
+    /// @param weights the requests a second of a tenant for each table
+    /// @param nodes how many nodes the load would use fully
+    private static void load(
+            ModelCluster cluster, Tenants group, IntUnaryOperator weights, double nodes) {
+        cluster.requests = new ArrayList<>();
+        for (int tenant = 0; tenant < TENANTS; tenant++) {
+            for (int left = 4 * weights.applyAsInt(tenant); left > 0; left--) {
+                cluster.requests.addAll(group.keysOf(tenant));
+            }
+        }
+        Collections.shuffle(cluster.requests, new Random(1));
+        cluster.capacity = (long) (cluster.requests.size() / nodes);
+    }
+
+    private static List<Object> placesOfTenants(ModelCluster cluster) {
+        return IntStream.range(0, TENANTS)
+                .<Object>mapToObj(tenant -> cluster.regionOf(Tenants.key(0, tenant)).leader())
+                .toList();
+    }
+
+    private static void assertTogether(ModelCluster cluster, Tenants group, String when) {
+        for (int tenant = 0; tenant < TENANTS; tenant++) {
+            List<GroupReport> regions =
+                    group.keysOf(tenant).stream().map(cluster::regionOf).toList();
+            assertThat(regions.stream().map(GroupReport::leader).distinct())
+                    .as("leaders of tenant %d %s", tenant, when)
+                    .hasSize(1);
+            assertThat(regions.stream().map(each -> Set.copyOf(each.members().all())).distinct())
+                    .as("replicas of tenant %d %s", tenant, when)
+                    .hasSize(1);
+        }
+    }
+}
