@@ -8,7 +8,7 @@ final class Queries {
             """
             SELECT database::text, schema_name::text AS schema, table_name::text AS "table", region,
                    start_key, leader, array_to_string(replicas, ',') AS replicas, bytes,
-                   requests_per_second AS requests, tables
+                   requests_per_second AS requests, tables, colocation_group AS "group", slice, leader_zone AS zone
             FROM quorate_internal.table_regions
             LIMIT 5000
             """;

@@ -61,6 +61,13 @@ function tableName(each) {
   return [each.schema === 'public' ? each.table : `${each.schema}.${each.table}`, ' ', h('span.note', each.database)];
 }
 
+// A table's group and preferred zone. Some of its indexes may be outside the group.
+function placement(regions) {
+  const group = regions.find(region => region.group != null)?.group;
+  const zone = regions.find(region => region.zone != null)?.zone;
+  return h('span', group != null && badge('muted', `group ${group}`), ' ', zone != null && badge('muted', `zone ${zone}`));
+}
+
 function strip(regions) {
   return h('div.strip', regions.slice(0, STRIP_MAX).map(({region, leader}) =>
     h(`span.${leader == null ? 'bad' : nodeColor(leader)}`,
@@ -83,6 +90,8 @@ function regionTable(regions, nodes) {
   return [table([
     {title: 'Region', cell: region => region.region},
     {title: 'First key', kind: 'fill', cell: region => h('code', region.start_key ?? '–')},
+    ...(regions.some(region => region.group != null)
+      ? [{title: 'Slice', cell: region => h('code', region.slice ?? '–')}] : []),
     ...nodes.map(({id}) => ({title: `Node ${id}`, cell: region => replica(region, id)})),
     {title: 'Tables', kind: 'number', cell: region => count(region.tables)},
     {title: 'Region size', kind: 'number', cell: region => bytes(region.bytes)},
@@ -101,6 +110,8 @@ function tablesTable(tables, nodes) {
   return [table([
     {title: 'Table', cell: each => expanded.button(each.key, tableName(each))},
     {title: 'Regions, by leader', cell: each => strip(each.regions)},
+    ...(tables.some(each => each.regions.some(region => region.group != null || region.zone != null))
+      ? [{title: 'Placement', cell: each => placement(each.regions)}] : []),
     {title: 'Status', cell: each => h('span', condition(each.regions, nodes), ' ',
       each.regions.some(region => region.tables > 1) && badge('muted', 'shares a region'))},
     ...nodes.map(({id}) => ({title: nodeName(id), kind: 'number', cell: each => onNode(each.regions, id)})),

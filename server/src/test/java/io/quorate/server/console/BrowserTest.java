@@ -45,6 +45,11 @@ final class BrowserTest {
                     "CREATE TABLE orders (id int PRIMARY KEY, customer int, total numeric)",
                     "INSERT INTO " + table + " VALUES (1, 'a')",
                     "INSERT INTO orders SELECT i, i % 7, i FROM generate_series(1, 500) i",
+                    "ALTER TABLE orders SET (colocation_group = '"
+                            + MARKUP.replace("'", "''")
+                            + "')",
+                    "ALTER TABLE orders SET (leader_zone = '" + MARKUP.replace("'", "''") + "')",
+                    "CREATE INDEX ON orders (id, customer)",
                     "ALTER TABLE orders SPLIT AT (100), (200), (300), (400)",
                     "ALTER TABLE orders SCATTER",
                     "SELECT customer, sum(total) FROM orders o JOIN "
@@ -64,7 +69,8 @@ final class BrowserTest {
 
             browser.click("//a[.='Nodes and regions']");
             browser.click("//button[contains(., 'orders')]");
-            browser.await("orders/400");
+            assertThat(browser.await("orders/400"))
+                    .contains("[300,400)", "group " + MARKUP, "zone " + MARKUP);
             assertShownAsText(browser, "regions");
 
             browser.click("//a[.='Statements']");

@@ -77,6 +77,7 @@ import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.transaction.SessionClock;
+import io.quorate.sql.system.ColocationGroupsView;
 import io.quorate.sql.system.EventsView;
 import io.quorate.sql.system.JobsView;
 import io.quorate.sql.system.RelationSizes;
@@ -231,10 +232,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         functions,
                         List.of(
                                 StatementsView.of(monitor),
-                                TableRegionsView.of(regions),
+                                TableRegionsView.of(env, regions),
                                 TableSizesView.of(env, regions),
                                 EventsView.of(events),
-                                JobsView.of(jobs.registry())),
+                                JobsView.of(jobs.registry()),
+                                ColocationGroupsView.of(env)),
                         replicationSlots::all);
 
         schemas =

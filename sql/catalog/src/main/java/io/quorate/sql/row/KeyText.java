@@ -65,6 +65,16 @@ public final class KeyText {
         return rest.isEmpty() ? text.toString() : text + "/" + hex(rest);
     }
 
+    /// One ascending key part. Of equal values that print differently it gives any.
+    public static String ofValue(SqlType type, ByteSlice part, SessionFormat format) {
+        try {
+            Object value = KeyEncoding.decode(type, new ByteReader(part));
+            return value == null ? "NULL" : TypeText.encode(type, value, format);
+        } catch (CorruptBytes | QuorateException noValue) {
+            return hex(part);
+        }
+    }
+
     /// Null for a border that lies between values, and for types whose keys do not tell their values.
     private @Nullable String valueOf(
             SqlType type, ColumnOrder order, ByteSlice bytes, ByteReader in) {

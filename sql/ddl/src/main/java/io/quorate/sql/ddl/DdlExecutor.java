@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
 import io.quorate.sql.catalog.part.MaterializedQuery;
 import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.hierarchy.Parentage;
 import io.quorate.sql.ddl.hierarchy.TreeAlterations;
@@ -22,6 +23,7 @@ import io.quorate.sql.ddl.hierarchy.TreeIndexes;
 import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.publication.PublicationChanges;
+import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -83,6 +85,7 @@ public final class DdlExecutor {
 
     private final IndexChanges indexes;
     private final TableChanges tables;
+    private final RegionAdmin regionAdmin;
     private final Views views;
     private final MaterializedViews materialized;
     private final UserTypes types;
@@ -98,7 +101,8 @@ public final class DdlExecutor {
         indexes = new IndexChanges(meta);
 
         shared = new SharedPartitions(meta, indexes);
-        tables = new TableChanges(meta, indexes, new RegionAdmin(manager.env(), regions, meta));
+        regionAdmin = new RegionAdmin(manager.env(), regions, meta);
+        tables = new TableChanges(meta, indexes, regionAdmin);
     }
 
     /// CREATE TABLE; null where IF NOT EXISTS found one, and for a partition in shared storage.
@@ -106,10 +110,12 @@ public final class DdlExecutor {
             TableStatement.CreateTable statement, DdlSession session) {
         refuseUnsupported(statement);
         StorageHints.accept(
-                StorageHints.withoutOids(TableReplicas.others(statement.storage())),
+                StorageHints.withoutOids(
+                        PlacementOptions.others(TableReplicas.others(statement.storage()))),
                 statement.tablespace(),
                 session);
         int replicas = TableReplicas.set(statement.storage(), 0, meta);
+        TablePlacement placement = PlacementOptions.set(statement.storage(), TablePlacement.NONE);
         if (statement.persistence() == Persistence.UNLOGGED) {
             session.notice("01000", "every table is logged");
         }
@@ -134,7 +140,11 @@ public final class DdlExecutor {
                     ErrorCode.INVALID_TABLE_DEFINITION,
                     "ON COMMIT can only be used on temporary tables");
         }
-        if (shared.create(statement, schemaName, replicas, session)) {
+        if (shared.create(
+                statement,
+                schemaName,
+                replicas > 0 || !placement.equals(TablePlacement.NONE),
+                session)) {
             return null;
         }
         Parentage parentage = new Parentage(indexes, session);
@@ -169,6 +179,7 @@ public final class DdlExecutor {
                                                 StoredExpressions.bound(column, table, session))
                                         .toList())
                         .replicas(replicas)
+                        .placement(placement)
                         .checks(builder.buildChecks(table))
                         .foreignKeys(builder.buildReferences(table, changes.known()))
                         .build();
@@ -180,6 +191,8 @@ public final class DdlExecutor {
                     parents,
                     builder.inheritedColumns());
         }
+        PlacementOptions.check(
+                TableChanges.current(changes, bound), TablePlacement.NONE, meta, session);
         ExclusionChanges exclusions = new ExclusionChanges(indexes, session);
         builder.exclusions()
                 .forEach(each -> exclusions.add(each, TableChanges.current(changes, bound)));
@@ -330,6 +343,8 @@ public final class DdlExecutor {
                                     .detach(table(statement.name(), session), detach);
                             yield true;
                         }
+                        case AlterAction.SplitAt split when statement.kind() == ObjectKind.INDEX ->
+                                splitIndex(statement.name(), split, session);
                         case AlterAction.SetSchema set ->
                                 Namespaces.move(
                                         statement.kind(), statement.name(), set.schema(), session);
@@ -351,6 +366,22 @@ public final class DdlExecutor {
                 return;
             }
         }
+    }
+
+    /// False if there is no relation of that name.
+    private boolean splitIndex(QualifiedName name, AlterAction.SplitAt split, DdlSession session) {
+        TableDescriptor table =
+                session.changes()
+                        .known()
+                        .findTableOfIndex(
+                                ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        if (table != null) {
+            regionAdmin.splitIndex(table, name.last(), split.keys(), session);
+        } else if (Relations.find(name, session) != null) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + name.last() + "\" is not an index");
+        }
+        return table != null;
     }
 
     /// Whether the statement takes the strongest lock before it looks at the table. A subcommand may find nothing to change, or

@@ -307,7 +307,9 @@ public final class DdlStatements {
         session.authorize(statement);
         if (statement instanceof RoleStatement.AlterSetting alter) {
             UnaryOperator<Map<String, String>> change =
-                    defaults -> session.changedDefaults(defaults, alter.setting());
+                    defaults ->
+                            session.changedDefaults(
+                                    defaults, alter.setting(), alter.role() == null);
             if (alter.role() != null) {
                 Roles.alterSettings(alter.role(), alter.database(), change, session);
                 return "ALTER ROLE";

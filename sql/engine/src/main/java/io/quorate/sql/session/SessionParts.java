@@ -27,6 +27,7 @@ import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Cancels;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.Workspaces;
+import io.quorate.sql.session.setting.ClusterSettings;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.state.SessionLogin;
@@ -76,7 +77,8 @@ final class SessionParts implements AutoCloseable {
                                 Integer.toString(services.limits().superuserConnections())),
                         notices::add,
                         memory.state());
-        settings.readClusterSettingsFrom(() -> services.schemas().catalog().settings());
+        settings.readClusterSettingsFrom(name ->
+                ClusterSettings.valueOf(name, services.schemas().catalog(), login.database()));
         transactions = newTransactions(services, login, settings, memory);
         notices.undoOnRetry(transactions.undo());
         session = new SessionScope(login, settings, transactions, names);
@@ -87,7 +89,11 @@ final class SessionParts implements AutoCloseable {
                         .newestSchema()
                         .database()
                         .settings()
-                        .forEach(settings::start);
+                        .forEach((name, value) -> {
+                            if (!ClusterSettings.contains(name)) {
+                                settings.start(name, value);
+                            }
+                        });
                 login.role().settingsIn(0).forEach(settings::start);
                 login.role().settingsIn(login.database()).forEach(settings::start);
                 // A delegate's values were authorized at its gateway.

@@ -2,6 +2,7 @@ package io.quorate.sql.system;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
@@ -14,31 +15,36 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.region.CatalogPlacement;
+import io.quorate.sql.ddl.region.RegionSlices;
+import io.quorate.sql.ddl.region.RegionSlices.Label;
 import io.quorate.sql.row.KeyText;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// `quorate_internal.table_regions`: a row for each region and each table of any database that has keys in it, or
-/// one row without a table. The figures are the whole region's.
+/// one row without a table. The figures are the whole region's; group, slice and zone are those of the table's keys in it.
 public final class TableRegionsView {
     private static final long OID = 13_911;
 
     private record TableName(String database, String schema, String name) {}
 
-    private record Region(RegionStatus status, Set<TableName> tables) {}
+    /// @param tables each with its keys in the region
+    private record Region(RegionStatus status, Map<TableName, List<KeyRange>> tables) {}
 
     private TableRegionsView() {}
 
-    public static SystemView of(RegionClient regions) {
+    public static SystemView of(Env env, RegionClient regions) {
         return new SystemView(
                 OID,
                 "quorate_internal",
@@ -57,11 +63,15 @@ public final class TableRegionsView {
                                 true),
                         new SystemColumn("bytes", SqlType.INT8, false),
                         new SystemColumn("requests_per_second", SqlType.INT8, false),
-                        new SystemColumn("tables", SqlType.INT4, true)),
-                context -> rows(regions, context));
+                        new SystemColumn("tables", SqlType.INT4, true),
+                        new SystemColumn("colocation_group", SqlType.TEXT, false),
+                        new SystemColumn("slice", SqlType.TEXT, false),
+                        new SystemColumn("leader_zone", SqlType.TEXT, false)),
+                context -> rows(env, regions, context));
     }
 
-    private static List<@Nullable Object[]> rows(RegionClient client, SystemContext context) {
+    private static List<@Nullable Object[]> rows(
+            Env env, RegionClient client, SystemContext context) {
         Principal reader = Principal.of(context);
         if (!reader.hasPrivilegesOf(RoleDirectory.MONITOR)) {
             throw Principal.refusal("permission denied for view table_regions")
@@ -70,7 +80,7 @@ public final class TableRegionsView {
         Catalog catalog = context.schema().catalog();
         NavigableMap<ByteSlice, Region> regions = new TreeMap<>();
         for (RegionStatus status : client.describe(KeyRange.ALL)) {
-            regions.put(status.region().range().start(), new Region(status, new LinkedHashSet<>()));
+            regions.put(status.region().range().start(), new Region(status, new LinkedHashMap<>()));
         }
         for (Schema schema : catalog.schemas()) {
             for (TableDescriptor table : schema.tables()) {
@@ -82,12 +92,31 @@ public final class TableRegionsView {
         // Keys are values of rows.
         KeyText keys =
                 reader.isSuperuser() ? new KeyText(catalog.tables(), context.format().get()) : null;
+        CatalogPlacement placement = CatalogPlacement.inEffect(catalog, env);
+        RegionSlices slices = new RegionSlices(placement.groups(), regions.navigableKeySet());
+        SessionFormat format = context.format().get();
         List<@Nullable Object[]> rows = new ArrayList<>();
         regions.forEach((start, region) -> {
             String startKey = keys == null || start.isEmpty() ? null : keys.of(start);
-            region.tables().forEach(table -> rows.add(row(table, startKey, region)));
+            region.tables()
+                    .forEach((table, ranges) -> {
+                        Label label = slices.labelOf(ranges, format);
+                        rows.add(
+                                row(
+                                        table,
+                                        startKey,
+                                        region,
+                                        keys == null ? new Label(label.group(), null) : label,
+                                        placement.zoneAt(ranges.getFirst().start())));
+                    });
             if (region.tables().isEmpty()) {
-                rows.add(row(null, startKey, region));
+                rows.add(
+                        row(
+                                null,
+                                startKey,
+                                region,
+                                new Label(null, null),
+                                placement.zoneAt(start)));
             }
         });
         return rows;
@@ -100,11 +129,18 @@ public final class TableRegionsView {
         ByteSlice end = range.end();
         (end == null ? regions.tailMap(first) : regions.subMap(first, end))
                 .values()
-                .forEach(region -> region.tables().add(table));
+                .forEach(region ->
+                        region.tables()
+                                .computeIfAbsent(table, _ -> new ArrayList<>())
+                                .add(range.intersect(region.status().region().range())));
     }
 
     private static @Nullable Object[] row(
-            @Nullable TableName table, @Nullable String startKey, Region region) {
+            @Nullable TableName table,
+            @Nullable String startKey,
+            Region region,
+            Label label,
+            @Nullable String zone) {
         RegionStatus status = region.status();
         NodeId leader = status.leader();
         return new @Nullable Object[] {
@@ -122,7 +158,10 @@ public final class TableRegionsView {
                             .toList()),
             status.bytes(),
             leader == null ? null : status.requestsPerSecond(),
-            (long) region.tables().size()
+            (long) region.tables().size(),
+            label.group(),
+            label.slice(),
+            zone
         };
     }
 }

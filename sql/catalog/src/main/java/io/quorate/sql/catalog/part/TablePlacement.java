@@ -1,5 +1,7 @@
 package io.quorate.sql.catalog.part;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The storage parameters that say where a table's regions go. Null is a parameter that is not set: a partition then has
@@ -17,6 +19,21 @@ public record TablePlacement(
 
     /// Also the name of the setting of a database and of the cluster.
     public static final String LEADER_ZONE = "leader_zone";
+
+    /// As `pg_class.reloptions` lists them.
+    public List<String> options() {
+        List<String> options = new ArrayList<>();
+        if (colocate != null) {
+            options.add(COLOCATE + "=" + (colocate ? "on" : "off"));
+        }
+        if (colocationGroup != null) {
+            options.add(COLOCATION_GROUP + "=" + colocationGroup);
+        }
+        if (leaderZone != null) {
+            options.add(LEADER_ZONE + "=" + leaderZone);
+        }
+        return options;
+    }
 
     /// With the parent's parameters in place of those that are not set.
     public TablePlacement below(TablePlacement parent) {

@@ -25,6 +25,7 @@ import io.quorate.sql.type.Types;
 import io.quorate.sql.version.BuiltIn;
 import io.quorate.sql.version.RequiredVersion;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,9 @@ public final class CatalogVersions {
 
     private void add(Catalog catalog) {
         required.addIf(!catalog.settings().isEmpty(), ClusterFeature.CLUSTER_SETTINGS);
+        addSettings(catalog.settings());
         for (DatabaseDescriptor database : catalog.databases()) {
+            addSettings(database.settings());
             database.embedded().forEach(this::addObject);
             required.addIf(
                     !database.replication().equals(Replication.NONE),
@@ -68,6 +71,11 @@ public final class CatalogVersions {
             required.addIf(Collations.occurIn(objects), ClusterFeature.COLLATIONS);
             objects.all().forEach(this::addObject);
         }
+    }
+
+    private void addSettings(Map<String, String> settings) {
+        required.addIf(
+                settings.containsKey(TablePlacement.LEADER_ZONE), ClusterFeature.LEADER_ZONES);
     }
 
     private void addObject(CatalogObject object) {

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.CheckDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.Inheritance;
+import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.ColumnChanges;
@@ -19,6 +20,7 @@ import io.quorate.sql.ddl.trigger.TriggerChanges;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Option;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,21 +79,21 @@ public final class TreeAlterations {
             case AlterAction.RenameConstraint rename -> renameConstraint(rename, table);
             case AlterAction.ValidateConstraint validate -> validate(validate, table);
             case AlterAction.AlterConstraint alter -> alterConstraint(alter, table);
-            case AlterAction.SetStorage _, AlterAction.ResetStorage _ ->
-                    alterAll(
+            case AlterAction.SetStorage(List<Option> options, int position) ->
+                    setStorage(
                             step,
-                            only
-                                    ? List.of(table)
-                                    : Hierarchy.withPartitions(table, changes.known()));
-            case AlterAction.SplitAt _,
-                    AlterAction.SplitAtRandom _,
-                    AlterAction.Scatter _,
-                    AlterAction.TransferLeader _ ->
-                    alterAll(
+                            new AlterAction.SetStorage(PlacementOptions.others(options), position),
+                            table);
+            case AlterAction.ResetStorage(List<Option> options, int position) ->
+                    setStorage(
                             step,
-                            Hierarchy.withPartitions(table, changes.known()).stream()
-                                    .filter(each -> !each.isPartitioned())
-                                    .toList());
+                            new AlterAction.ResetStorage(
+                                    PlacementOptions.others(options), position),
+                            table);
+            case AlterAction.SplitAt split -> tables.split(withRows(table), split, session);
+            case AlterAction.Scatter _ -> tables.scatter(withRows(table), session);
+            case AlterAction.SplitAtRandom _, AlterAction.TransferLeader _ ->
+                    alterAll(step, withRows(table));
             case AlterAction.SetTriggers set ->
                     new TriggerChanges(session).setState(set, current(table), only);
             default -> alter(step, table);
@@ -104,6 +106,22 @@ public final class TreeAlterations {
 
     private void alterAll(List<AlterAction> step, List<TableDescriptor> all) {
         all.forEach(each -> alter(step, each));
+    }
+
+    /// @param copied the parameters that partitions get a copy of. They look up the others in their parents
+    private void setStorage(List<AlterAction> step, AlterAction copied, TableDescriptor table) {
+        alter(step, table);
+        if (!only) {
+            List<TableDescriptor> all = Hierarchy.withPartitions(table, changes.known());
+            alterAll(List.of(copied), all.subList(1, all.size()));
+        }
+    }
+
+    /// The table, or those of its partitions that hold rows.
+    private List<TableDescriptor> withRows(TableDescriptor table) {
+        return Hierarchy.withPartitions(current(table), changes.known()).stream()
+                .filter(each -> !each.isPartitioned())
+                .toList();
     }
 
     /// Takes over the table and, without ONLY, those below it, all at once.

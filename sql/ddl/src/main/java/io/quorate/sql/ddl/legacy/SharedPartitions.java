@@ -34,23 +34,29 @@ public final class SharedPartitions {
     }
 
     /// Runs CREATE TABLE if it adds a partition to shared storage; false otherwise.
+    ///
+    /// @param isPlaced whether the statement has parameters for the partition's own regions
     public boolean create(
-            TableStatement.CreateTable statement, String schema, int replicas, DdlSession session) {
+            TableStatement.CreateTable statement,
+            String schema,
+            boolean isPlaced,
+            DdlSession session) {
         TableStatement.PartitionOf of = statement.partitionOf();
         if (of == null) {
             return false;
         }
         TableStatement.PartitionBy by = statement.partitionBy();
         if (!statement.elements().isEmpty()
-                || replicas > 0
+                || isPlaced
                 || (by != null && by.strategy().equals("hash"))) {
             PartitionUpgrade.run(Relations.find(of.parent(), session), session);
         }
         if (!sharesStorage(Relations.find(of.parent(), session))) {
             return false;
         }
-        if (replicas > 0) {
-            throw DdlErrors.unsupported("\"replicas\" of a single partition", statement.position());
+        if (isPlaced) {
+            throw DdlErrors.unsupported(
+                    "the placement of a single partition", statement.position());
         }
         partitions.create(statement, schema, session);
         return true;

@@ -1,6 +1,8 @@
 package io.quorate.sql.ddl.region;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.PlacementRules.ZoneRule;
@@ -11,6 +13,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.row.Keys;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,19 +26,36 @@ public final class CatalogPlacement {
     private static final String NO_ZONE = "";
 
     private final List<ColocationGroup> groups = new ArrayList<>();
+
+    /// By the first key of each member.
+    private final NavigableMap<ByteSlice, ColocationGroup> groupsByMember = new TreeMap<>();
+
     private final String clusterZone;
 
     /// The keys at which the zone changes, with the zone from there on. Keys that no table has go with the table before
     /// them, so that neighbours of one zone can share a region.
     private final NavigableMap<ByteSlice, String> zoneBorders = new TreeMap<>();
 
-    public CatalogPlacement(Catalog catalog) {
+    CatalogPlacement(Catalog catalog) {
+        this(catalog, catalog.schemas());
+    }
+
+    /// Without groups until the cluster version allows them.
+    public static CatalogPlacement inEffect(Catalog catalog, Env env) {
+        return new CatalogPlacement(
+                catalog, ClusterFeature.COLOCATION.isActive(env) ? catalog.schemas() : List.of());
+    }
+
+    private CatalogPlacement(Catalog catalog, List<Schema> databases) {
         clusterZone = catalog.settings().getOrDefault(TablePlacement.LEADER_ZONE, NO_ZONE);
         Map<Long, String> zones = new HashMap<>();
-        for (Schema schema : catalog.schemas()) {
+        for (Schema schema : databases) {
             DatabasePlacement database = new DatabasePlacement(schema);
             groups.addAll(database.groups());
             zones.putAll(database.zones());
+        }
+        for (ColocationGroup group : groups) {
+            group.keys().members().forEach(member -> groupsByMember.put(member.start(), group));
         }
         if (!zones.isEmpty()) {
             findZoneBorders(catalog, zones);
@@ -63,6 +83,27 @@ public final class CatalogPlacement {
 
     public List<ColocationGroup> groups() {
         return List.copyOf(groups);
+    }
+
+    @Nullable ColocationGroup groupOf(ColocationGroup.Member index) {
+        return groupsByMember.get(index.range().start());
+    }
+
+    /// The groups of these tables, each once.
+    Collection<ColocationGroup> groupsOf(List<TableDescriptor> tables) {
+        Map<Long, ColocationGroup> byRoot = new TreeMap<>();
+        for (TableDescriptor table : tables) {
+            ColocationGroup group = groupOf(new ColocationGroup.Member(table, table.primary()));
+            if (group != null) {
+                byRoot.put(group.root(), group);
+            }
+        }
+        return byRoot.values();
+    }
+
+    boolean isEndOfMember(ByteSlice key) {
+        ByteSlice start = groupsByMember.lowerKey(key);
+        return start != null && key.equals(start.prefixEnd());
     }
 
     /// The preferred zone of a key; null for none.

@@ -1,18 +1,26 @@
 package io.quorate.sql.ddl.region;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.internal.Colocation;
 import io.quorate.region.api.KeyRange;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.row.KeyText;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 
 /// Tables and indexes that begin with the same column, and so are split at the same values.
 ///
 /// @param name its label, or else the name of its root table; not unique
+/// @param root the oid of the table that the others refer to, or else of the oldest
 /// @param members at least two, in key order, as in `keys`
-public record ColocationGroup(String name, List<Member> members, Colocation keys) {
+public record ColocationGroup(String name, long root, List<Member> members, Colocation keys) {
     /// The rows of a table, or one of its secondary indexes.
     public record Member(TableDescriptor table, IndexDescriptor index) {
         public KeyRange range() {
@@ -26,5 +34,32 @@ public record ColocationGroup(String name, List<Member> members, Colocation keys
 
     public ColocationGroup {
         members = List.copyOf(members);
+    }
+
+    /// Where a member stands among [#members].
+    int numberOf(Member member) {
+        KeyRange range = member.range();
+        return keys.members().indexOf(new KeySpan(range.start(), range.end()));
+    }
+
+    /// The members that the session's role may place. It is told of the others.
+    List<Member> ownedMembers(DdlSession session) {
+        List<Member> owned =
+                members.stream()
+                        .filter(member -> session.principal().owns(Securable.of(member.table())))
+                        .toList();
+        if (owned.size() < members.size()) {
+            session.notice(
+                    "01000",
+                    "skipping %d of the %d members of co-location group \"%s\", which belong to other roles"
+                            .formatted(members.size() - owned.size(), members.size(), name));
+        }
+        return owned;
+    }
+
+    /// A value of [#keys] for people.
+    String textOf(ByteSlice value, SessionFormat format) {
+        SqlType type = ColocatedKeys.commonType(members.getFirst().firstType());
+        return KeyText.ofValue(Check.present(type, "a group has a type"), value, format);
     }
 }

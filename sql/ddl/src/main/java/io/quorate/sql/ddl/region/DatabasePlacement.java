@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// holds no keys, but passes a link on to its partitions. Linked tables form one group for each preferred zone.
 final class DatabasePlacement {
     /// Every slice costs a region for each member. Tables beyond this stay out, old partitions first.
-    static final int MEMBERS_MAX = 256;
+    private static final int MEMBERS_MAX = 256;
 
     /// The root of a group is the first in this order.
     private static final Comparator<Candidate> ROOT_FIRST =
@@ -227,7 +227,12 @@ final class DatabasePlacement {
                         .map(range -> new KeySpan(range.start(), range.end()))
                         .toList();
         List<SqlType> types = members.stream().map(Member::firstType).toList();
-        groups.add(new ColocationGroup(name, members, new ColocatedKeys(spans, types)));
+        groups.add(
+                new ColocationGroup(
+                        name,
+                        tables.getFirst().table.oid(),
+                        members,
+                        new ColocatedKeys(spans, types)));
     }
 
     private static List<Member> membersOf(Candidate candidate) {

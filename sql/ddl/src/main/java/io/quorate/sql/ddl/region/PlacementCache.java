@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.region;
 
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.sql.catalog.Catalog;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the placement of the committed catalog that it was last asked about.
@@ -32,8 +33,14 @@ public final class PlacementCache {
                 new Entry(
                         catalog.version(),
                         placement,
-                        known != null && known.rules().equals(rules) ? known.rules() : rules);
+                        known != null && areAlike(known.rules(), rules) ? known.rules() : rules);
         last = entry;
         return entry;
+    }
+
+    private static boolean areAlike(PlacementRules one, PlacementRules other) {
+        return one.colocations().equals(other.colocations())
+                && one.zones().equals(other.zones())
+                && Objects.equals(one.clusterZone(), other.clusterZone());
     }
 }

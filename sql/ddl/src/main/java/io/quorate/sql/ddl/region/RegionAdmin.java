@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.region.api.KeyRange;
@@ -15,8 +16,12 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.AccessMethod;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.region.ColocationGroup.Member;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Compound;
@@ -39,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegionAdmin {
     private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
-    /// Leaders that have not moved by then stay where they are.
+    /// When no leader has moved for this long, the rest stay where they are.
     private static final long MOVE_NANOS = 5_000_000_000L;
 
     /// The same, where a target has no replica yet and placement has to give it one.
@@ -63,12 +68,77 @@ public final class RegionAdmin {
         this.meta = meta;
     }
 
-    /// Makes a region begin at each of these primary keys, and one at the table itself.
-    public void split(TableDescriptor table, List<Compound.Row> keys, DdlSession session) {
-        splitAt(Keys.ofIndex(table, table.primary()).start());
-        for (Compound.Row key : keys) {
-            splitAt(keyOf(table, key, session));
+    /// Makes a region begin at each of these keys of the indexes, and one at each index itself. See [SplitKeys] for groups.
+    public void split(List<Member> indexes, List<Compound.Row> keys, DdlSession session) {
+        SplitKeys splits = new SplitKeys(placement(session), session);
+        for (Member each : indexes) {
+            for (Compound.Row key : keys) {
+                splits.add(
+                        each,
+                        each.index().primary()
+                                ? keyOf(each.table(), key, session)
+                                : entryOf(each, key, session));
+            }
         }
+        splits.all().forEach(this::splitAt);
+    }
+
+    /// ALTER INDEX … SPLIT AT. An index of a partitioned table stands for its copies.
+    public void splitIndex(
+            TableDescriptor table, String name, List<Compound.Row> keys, DdlSession session) {
+        List<Member> copies = new ArrayList<>();
+        table.indexes().stream()
+                .filter(index -> index.name().equals(name))
+                .forEach(index -> addCopies(table, index, session.changes().known(), copies));
+        split(copies, keys, session);
+    }
+
+    private static void addCopies(
+            TableDescriptor table, IndexDescriptor index, Schema schema, List<Member> copies) {
+        if (!table.isPartitioned()) {
+            copies.add(new Member(table, index));
+            return;
+        }
+        for (TableDescriptor partition : schema.childrenOf(table)) {
+            IndexDescriptor copy = Hierarchy.copyOf(index.oid(), partition);
+            if (copy != null) {
+                addCopies(partition, copy, schema, copies);
+            }
+        }
+    }
+
+    private static ByteSlice entryOf(Member of, Compound.Row key, DdlSession session) {
+        IndexDescriptor index = of.index();
+        if (index.method() != AccessMethod.BTREE
+                || index.isExclusion()
+                || index.hashBuckets() > 0) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "index \""
+                                    + index.name()
+                                    + "\" is not ordered by its columns, so it cannot be split at values")
+                    .withPosition(key.position());
+        }
+        if (key.elements().size() > index.columnIds().size()) {
+            throw new QuorateException(
+                            ErrorCode.SYNTAX_ERROR,
+                            "index \"%s\" has %d columns, not %d"
+                                    .formatted(
+                                            index.name(),
+                                            index.columnIds().size(),
+                                            key.elements().size()))
+                    .withPosition(key.position());
+        }
+        TableRows rows = new TableRows(of.table());
+        @Nullable Object[] values = new Object[key.elements().size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = session.evaluate(key.elements().get(i), rows.typeOf(index, i));
+        }
+        return rows.prefix(index, values);
+    }
+
+    private CatalogPlacement placement(DdlSession session) {
+        return CatalogPlacement.inEffect(session.changes().known().catalog(), env);
     }
 
     /// Splits the rows and each secondary index at [SplitPoints].
@@ -90,19 +160,58 @@ public final class RegionAdmin {
         }
     }
 
-    /// Spreads the leaders of the table's regions over the nodes that have them.
-    public void scatter(TableDescriptor table, DdlSession session) {
-        List<Move> moves = new ArrayList<>();
-        Map<NodeId, Integer> given = new HashMap<>();
-        for (RegionDescriptor region : regionsOf(Keys.ofTable(table))) {
-            NodeId target =
-                    Collections.min(
-                            region.replicas(),
-                            Comparator.comparing(node -> given.getOrDefault(node, 0)));
-            given.merge(target, 1, Integer::sum);
-            moves.add(new Move(region, target));
+    /// Deals the slices of the tables' groups out to all live nodes in turn. The tables' other regions, and those of a group
+    /// that is not cut into slices, are spread over the nodes that have them.
+    public void scatter(List<TableDescriptor> tables, DdlSession session) {
+        Map<RegionId, Move> moves = new LinkedHashMap<>();
+        for (ColocationGroup group : placement(session).groupsOf(tables)) {
+            dealSlices(group, session).forEach(move -> moves.putIfAbsent(move.region().id(), move));
         }
-        carryOut(moves, session);
+        for (TableDescriptor table : tables) {
+            Map<NodeId, Integer> given = new HashMap<>();
+            for (RegionDescriptor region : regionsOf(Keys.ofTable(table))) {
+                if (!moves.containsKey(region.id())) {
+                    NodeId target =
+                            Collections.min(
+                                    region.replicas(),
+                                    Comparator.comparing(node -> given.getOrDefault(node, 0)));
+                    given.merge(target, 1, Integer::sum);
+                    moves.put(region.id(), new Move(region, target));
+                }
+            }
+        }
+        carryOut(List.copyOf(moves.values()), session);
+    }
+
+    /// A region that holds several slices goes with the first.
+    private List<Move> dealSlices(ColocationGroup group, DdlSession session) {
+        RegionSlices slices = RegionSlices.read(List.of(group), client);
+        if (slices.partsOf(KeyRange.ALL).getFirst().sliced().cuts.isEmpty()) {
+            return List.of();
+        }
+        List<NodeId> nodes = liveNodes();
+        List<Move> moves = new ArrayList<>();
+        for (RegionDescriptor region :
+                regionsOf(group.ownedMembers(session).stream().map(Member::range).toList())) {
+            int slice = slices.partsOf(region.range()).getFirst().firstSlice();
+            moves.add(new Move(region, nodes.get(slice % nodes.size())));
+        }
+        return moves;
+    }
+
+    /// In order of id. All members where their state is unknown.
+    private List<NodeId> liveNodes() {
+        ClusterNodes membership = meta.membership();
+        List<NodeId> live =
+                membership == null
+                        ? List.of()
+                        : membership.status().stream()
+                                .filter(each ->
+                                        each.liveness() == NodeStatus.Liveness.LIVE
+                                                && each.node().state() == NodeRecord.State.ACTIVE)
+                                .map(each -> each.node().id())
+                                .toList();
+        return (live.isEmpty() ? meta.nodes() : live).stream().sorted().toList();
     }
 
     /// @param node null to leave the leaders to placement again
@@ -151,7 +260,9 @@ public final class RegionAdmin {
             Cancellation.check();
             Cancellation.sleep(env, PAUSE_NANOS);
             left.forEach(this::ask);
-            left.removeIf(this::isDone);
+            if (left.removeIf(this::isDone)) {
+                beginNanos = env.clock().nanos();
+            }
         }
         if (!left.isEmpty()) {
             TreeSet<NodeId> unable = new TreeSet<>();

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.region;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -21,9 +22,12 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,20 +43,41 @@ public final class RegionListing {
                             "replicas",
                             Check.present(SqlType.arrayOf(SqlType.INT4), "integers have arrays")),
                     OutputColumn.computed("bytes", SqlType.INT8),
-                    OutputColumn.computed("requests_per_second", SqlType.INT8));
+                    OutputColumn.computed("requests_per_second", SqlType.INT8),
+                    OutputColumn.computed("colocation_group", SqlType.TEXT),
+                    OutputColumn.computed("slice", SqlType.TEXT),
+                    OutputColumn.computed("leader_zone", SqlType.TEXT));
 
     private RegionListing() {}
 
     /// @param of the table whose regions are wanted, each with the table's bytes in it; null for all
     public static List<@Nullable Object[]> rows(
-            RegionClient regions, Schema schema, @Nullable Relation of, SessionFormat format) {
+            Env env,
+            RegionClient regions,
+            Schema schema,
+            @Nullable Relation of,
+            SessionFormat format) {
         List<KeyRange> ranges = rangesOf(of, schema);
         Map<RegionId, RegionStatus> found = new LinkedHashMap<>();
+        Map<RegionId, List<KeyRange>> listedKeys = new HashMap<>();
+        NavigableSet<ByteSlice> borders = new TreeSet<>();
         for (KeyRange range : ranges) {
-            regions.describe(range)
-                    .forEach(status ->
-                            found.merge(status.region().id(), status, RegionListing::added));
+            for (RegionStatus status : regions.describe(range)) {
+                RegionDescriptor region = status.region();
+                found.merge(region.id(), status, RegionListing::added);
+                listedKeys
+                        .computeIfAbsent(region.id(), _ -> new ArrayList<>())
+                        .add(range.intersect(region.range()));
+                borders.add(region.range().start());
+            }
         }
+        CatalogPlacement placement = CatalogPlacement.inEffect(schema.catalog(), env);
+        RegionSlices slices =
+                of != null && of.stored() instanceof TableDescriptor table
+                        ? RegionSlices.read(
+                                placement.groupsOf(Hierarchy.withPartitions(table, schema)),
+                                regions)
+                        : new RegionSlices(placement.groups(), borders);
         KeyText keys = new KeyText(schema.tables(), format);
         List<@Nullable Object[]> rows = new ArrayList<>();
         // Keys are values of rows, and the reader's privileges cover only this table.
@@ -63,7 +88,15 @@ public final class RegionListing {
                                         && ranges.stream().anyMatch(range -> range.contains(key))
                                 ? keys.of(key)
                                 : null;
-        found.values().forEach(status -> rows.add(row(status, bound)));
+        found.forEach((id, status) -> {
+            List<KeyRange> listed = Check.present(listedKeys.get(id), "a listed region has keys");
+            rows.add(
+                    row(
+                            status,
+                            bound,
+                            slices.labelOf(listed, format),
+                            placement.zoneAt(listed.getFirst().start())));
+        });
         return rows;
     }
 
@@ -98,7 +131,10 @@ public final class RegionListing {
     }
 
     private static @Nullable Object[] row(
-            RegionStatus status, Function<@Nullable ByteSlice, @Nullable String> bound) {
+            RegionStatus status,
+            Function<@Nullable ByteSlice, @Nullable String> bound,
+            RegionSlices.Label label,
+            @Nullable String zone) {
         RegionDescriptor region = status.region();
         NodeId leader = status.leader();
         return new @Nullable Object[] {
@@ -110,7 +146,10 @@ public final class RegionListing {
                     SqlType.INT4,
                     region.replicas().stream().map(node -> (long) node.value()).sorted().toList()),
             status.bytes(),
-            leader == null ? null : status.requestsPerSecond()
+            leader == null ? null : status.requestsPerSecond(),
+            label.group(),
+            label.slice(),
+            zone
         };
     }
 }

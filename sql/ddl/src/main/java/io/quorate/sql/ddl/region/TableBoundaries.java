@@ -20,10 +20,14 @@ public record TableBoundaries(Supplier<@Nullable Catalog> catalogs, PlacementCac
     @Override
     public boolean allows(KeyRange left, KeyRange right, boolean isManual) {
         Catalog catalog = catalogs.get();
-        if (catalog == null || (isManual && isInUse(catalog, right.start()))) {
+        if (catalog == null) {
             return false;
         }
         CatalogPlacement placement = placements.placementOf(catalog);
+        if (isManual
+                && (placement.isEndOfMember(right.start()) || isInUse(catalog, right.start()))) {
+            return false;
+        }
         if (!Objects.equals(placement.zoneAt(left.start()), placement.zoneAt(right.start()))) {
             return false;
         }

@@ -8,7 +8,8 @@ import java.util.Map;
 /// What the statements on routines need of a session, beyond what other changes do.
 public interface RoutineSession extends DdlSession {
     /// The defaults of a database or role after the SET or RESET of a statement.
-    Map<String, String> changedDefaults(Map<String, String> defaults, SessionStatement change);
+    Map<String, String> changedDefaults(
+            Map<String, String> defaults, SessionStatement change, boolean ofDatabase);
 
     /// The same for the SET clauses of a routine.
     Map<String, String> changedClauses(Map<String, String> clauses, SessionStatement change);

@@ -9,10 +9,13 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
 import io.quorate.sql.ddl.publication.ReplicaIdentities;
+import io.quorate.sql.ddl.region.ColocationGroup.Member;
+import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -80,21 +83,23 @@ public final class TableChanges {
             case AlterAction.RenameTo _, AlterAction.SetSchema _ ->
                     throw Check.unreachable("a renaming is none of a table alone");
 
-            case AlterAction.SplitAt split -> regions.split(table, split.keys(), session);
+            case AlterAction.SplitAt split -> split(List.of(table), split, session);
             case AlterAction.SplitAtRandom split -> regions.splitAtRandom(table, split, session);
-            case AlterAction.Scatter _ -> regions.scatter(table, session);
+            case AlterAction.Scatter _ -> scatter(List.of(table), session);
             case AlterAction.TransferLeader transfer ->
                     regions.transfer(table, transfer.key(), transfer.node(), session);
             case AlterAction.SetStorage(List<Option> options, _) ->
                     setStorage(
                             options,
                             TableReplicas.set(options, table.replicas(), meta),
+                            PlacementOptions.set(options, table.placement()),
                             table,
                             session);
             case AlterAction.ResetStorage(List<Option> options, _) ->
                     setStorage(
                             options,
                             TableReplicas.reset(options, table.replicas()),
+                            PlacementOptions.reset(options, table.placement()),
                             table,
                             session);
             case AlterAction.SetTablespace set ->
@@ -128,6 +133,19 @@ public final class TableChanges {
         }
     }
 
+    /// SPLIT AT for a table, or for all partitions of one.
+    public void split(List<TableDescriptor> tables, AlterAction.SplitAt split, DdlSession session) {
+        regions.split(
+                tables.stream().map(table -> new Member(table, table.primary())).toList(),
+                split.keys(),
+                session);
+    }
+
+    /// SCATTER for a table, or for all partitions of one.
+    public void scatter(List<TableDescriptor> tables, DdlSession session) {
+        regions.scatter(tables, session);
+    }
+
     /// The ALTER TYPE step for a table and those below it.
     ///
     /// @param originals gives a table as it was before the statement
@@ -159,14 +177,24 @@ public final class TableChanges {
                 session);
     }
 
-    private static void setStorage(
-            List<Option> options, int replicas, TableDescriptor table, DdlSession session) {
-        StorageHints.accept(TableReplicas.others(options), null, session);
+    private void setStorage(
+            List<Option> options,
+            int replicas,
+            TablePlacement placement,
+            TableDescriptor table,
+            DdlSession session) {
+        StorageHints.accept(PlacementOptions.others(TableReplicas.others(options)), null, session);
         TableReplicas.refuseOfTemporary(table.schema(), replicas);
-        if (replicas != table.replicas()) {
+        if (replicas != table.replicas() || !placement.equals(table.placement())) {
             SchemaTransaction changes = session.changes();
             changes.takeOver(List.of(table));
-            changes.put(current(changes, table).change().replicas(replicas).build());
+            changes.put(
+                    current(changes, table)
+                            .change()
+                            .replicas(replicas)
+                            .placement(placement)
+                            .build());
+            PlacementOptions.check(current(changes, table), table.placement(), meta, session);
         }
     }
 

@@ -3,6 +3,8 @@ package io.quorate.sql.session.setting;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.txn.internal.AgeLimit;
 import java.util.Map;
 import java.util.TreeSet;
@@ -32,7 +34,9 @@ public final class ClusterSettings {
                     AgeLimit.SETTING,
                     define(AgeLimit.SETTING, "1d", AGE),
                     COPY_RATE,
-                    define(COPY_RATE, COPY_MEGABYTES_DEFAULT + "MB", RATE));
+                    define(COPY_RATE, COPY_MEGABYTES_DEFAULT + "MB", RATE),
+                    TablePlacement.LEADER_ZONE,
+                    define(TablePlacement.LEADER_ZONE, "", ValueRule.Input::value));
 
     private ClusterSettings() {}
 
@@ -62,6 +66,18 @@ public final class ClusterSettings {
                         .accept(
                                 new ValueRule.Input(
                                         name, value, definition.defaultValue(), warnings));
+    }
+
+    /// The value for the sessions of a database; null for the default. Only `leader_zone` can be set for one database.
+    public static @Nullable String valueOf(String name, Catalog catalog, long databaseOid) {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        String own = database == null ? null : database.settings().get(name);
+        return own == null || own.isEmpty() ? catalog.settings().get(name) : own;
+    }
+
+    /// Whether a setting of a database is one of these, and so no default of its sessions.
+    public static boolean contains(String name) {
+        return ALL.containsKey(name);
     }
 
     /// The [AgeLimit].

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -76,7 +77,7 @@ public final class Settings {
     private BooleanSupplier isSuperuser = () -> false;
     private UnaryOperator<String> qualifyConfiguration = name -> name;
 
-    private Supplier<Map<String, String>> ofCluster = Map::of;
+    private Function<String, @Nullable String> ofCluster = _ -> null;
     private final Reservation memory;
 
     /// Of custom names, and of values beyond the defaults.
@@ -135,8 +136,8 @@ public final class Settings {
         isSuperuser = answer;
     }
 
-    /// Gives the values of the [ClusterSettings] that are not at their defaults.
-    public void readClusterSettingsFrom(Supplier<Map<String, String>> source) {
+    /// Gives the value of each of the [ClusterSettings]; null for its default.
+    public void readClusterSettingsFrom(Function<String, @Nullable String> source) {
         ofCluster = source;
     }
 
@@ -213,7 +214,7 @@ public final class Settings {
     /// The value as SHOW prints it; null where there is no such setting.
     public @Nullable String get(String name) {
         String key = key(name);
-        String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.get().get(key) : null;
+        String changed = ClusterSettings.ALL.containsKey(key) ? ofCluster.apply(key) : null;
         return changed != null ? changed : values.get(key);
     }
 

@@ -461,8 +461,8 @@ final class SchemaChange implements DdlStatementSession, JobSession {
 
     @Override
     public Map<String, String> changedDefaults(
-            Map<String, String> defaults, SessionStatement change) {
-        return storable(settings.changedDefaults(defaults, change));
+            Map<String, String> defaults, SessionStatement change, boolean ofDatabase) {
+        return storable(settings.changedDefaults(defaults, change, ofDatabase));
     }
 
     @Override

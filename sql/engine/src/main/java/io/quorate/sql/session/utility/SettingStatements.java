@@ -6,6 +6,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.ddl.region.PlacementOptions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
@@ -21,6 +23,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.tso.api.ClusterMeta;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -33,11 +36,13 @@ import org.jspecify.annotations.Nullable;
 /// SET, RESET, SHOW, and the transaction modes of BEGIN and SET TRANSACTION.
 final class SettingStatements {
     private final SessionScope session;
+    private final ClusterMeta meta;
     private final Settings settings;
     private final ActiveTransaction active;
     private final VisibleSchema visibleSchema;
 
-    SettingStatements(SessionScope session) {
+    SettingStatements(SessionScope session, ClusterMeta meta) {
+        this.meta = meta;
         this.session = session;
         settings = session.settings();
         active = session.transactions().active();
@@ -57,12 +62,27 @@ final class SettingStatements {
     }
 
     /// The defaults of a database or role after the SET or RESET of an ALTER statement.
-    Map<String, String> changedDefaults(Map<String, String> defaults, SessionStatement change) {
+    Map<String, String> changedDefaults(
+            Map<String, String> defaults, SessionStatement change, boolean ofDatabase) {
         String name = nameOf(change);
         if (SessionRoles.isRoleSetting(name)) {
             throw DdlErrors.unsupported("a default for \"" + name + "\"", change.position());
         }
+        String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
+        if (ofDatabase && value != null && name.equalsIgnoreCase(TablePlacement.LEADER_ZONE)) {
+            checkZone(value);
+            Map<String, String> changed = new LinkedHashMap<>(defaults);
+            changed.put(TablePlacement.LEADER_ZONE, value);
+            return changed;
+        }
         return changedClauses(defaults, change);
+    }
+
+    /// The empty name stands for no zone.
+    private void checkZone(String zone) {
+        if (!zone.isEmpty()) {
+            PlacementOptions.checkZone(zone, meta, message -> session.warn("01000", message));
+        }
     }
 
     /// The same for the SET clauses of a routine, which may also choose a role.
@@ -92,6 +112,9 @@ final class SettingStatements {
             catalog.settings().keySet().forEach(each -> changed.put(each, null));
         } else {
             String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
+            if (value != null && name.equals(TablePlacement.LEADER_ZONE)) {
+                checkZone(value);
+            }
             changed.put(
                     name,
                     ClusterSettings.accept(name, value, message -> session.warn("22023", message)));

@@ -104,7 +104,7 @@ public final class StatementDispatcher implements ClientStatements {
         routines = functions.routines();
         planner = portals.planner();
         runner = portals.runner();
-        settings = new SettingStatements(session);
+        settings = new SettingStatements(session, services.meta());
         snapshots = new Snapshots(session, services, portals);
         transactionStatements = new TransactionStatements(session, runner, settings, snapshots);
         cursors = new CursorStatements(transactions, portals, memory, openCursors);
@@ -458,6 +458,8 @@ public final class StatementDispatcher implements ClientStatements {
         Schema schema = session.schema();
         Relation table = name == null ? null : session.requireRelation(name, schema);
         return new UtilityResult.Rows(
-                RegionListing.rows(services.regions(), schema, table, session.format()), "SHOW");
+                RegionListing.rows(
+                        services.env(), services.regions(), schema, table, session.format()),
+                "SHOW");
     }
 }

@@ -117,9 +117,7 @@ public final class ClassFamily {
                 .set("relhasrules", table.query() != null)
                 .set("relispopulated", table.query() == null || table.query().populated())
                 .set("relnatts", table.nextColumnId() - 1)
-                .set(
-                        "reloptions",
-                        table.replicas() == 0 ? null : option("replicas=" + table.replicas()))
+                .set("reloptions", options(table))
                 .set("relchecks", table.checks().size())
                 .set("relhasindex", !visibleIndexes(table).isEmpty())
                 .set(
@@ -151,8 +149,13 @@ public final class ClassFamily {
         }
     }
 
-    private static SqlArray option(String text) {
-        return SqlArray.of(SqlType.TEXT, List.of(text));
+    private static @Nullable SqlArray options(TableDescriptor table) {
+        List<String> options = new ArrayList<>();
+        if (table.replicas() != 0) {
+            options.add("replicas=" + table.replicas());
+        }
+        options.addAll(table.placement().options());
+        return options.isEmpty() ? null : SqlArray.of(SqlType.TEXT, options);
     }
 
     /// PostgreSQL keeps foreign keys by triggers on both tables; clients look for them where this says

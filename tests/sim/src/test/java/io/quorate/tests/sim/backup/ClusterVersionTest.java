@@ -150,6 +150,17 @@ final class ClusterVersionTest {
                 assertThatThrownBy(() -> old.restore(directory, null))
                         .hasMessage("this backup needs cluster version 4");
                 assertThat(old.isClosedForRestore(0)).isFalse();
+                old.sql("CREATE TABLE t (k int PRIMARY KEY, v int, UNIQUE (k, v))");
+                for (String statement :
+                        List.of(
+                                "ALTER TABLE t SET (colocate = off)",
+                                "CREATE TABLE u () WITH (colocation_group = a)",
+                                "ALTER TABLE t SET (leader_zone = a)",
+                                "ALTER DATABASE quorate SET leader_zone = a",
+                                "ALTER SYSTEM SET leader_zone = a")) {
+                    assertThatThrownBy(() -> old.sql(statement), "%s", statement)
+                            .hasMessageEndingWith("needs cluster version 4");
+                }
                 return true;
             });
         }

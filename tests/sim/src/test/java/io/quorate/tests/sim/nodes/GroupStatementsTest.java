@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.internal.PlacementRules;
+import io.quorate.raftstore.internal.PlacementRules.ZoneRule;
 import io.quorate.region.SplitConfig;
+import io.quorate.region.api.KeyRange;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.SqlConversation;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// What SQL tells placement about co-location groups and zones, and how it places groups by hand.
@@ -16,7 +21,7 @@ class GroupStatementsTest extends SqlOnNodes {
 
     @Test
     void theRulesChangeOnlyWithTheGroups() {
-        assertThat(rules()).isEqualTo(PlacementRules.NONE);
+        assertThat(rules().colocations()).isEmpty();
         createShop();
         PlacementRules rules = rules();
         assertThat(rules.colocations()).hasSize(1);
@@ -24,7 +29,187 @@ class GroupStatementsTest extends SqlOnNodes {
         run(1, "CREATE TABLE other (id int PRIMARY KEY)", "ALTER TABLE lines ADD note text");
         assertThat(rules()).isSameAs(rules);
         run(1, "TRUNCATE lines");
-        assertThat(rules()).isNotEqualTo(rules);
+        assertThat(rules()).isNotSameAs(rules);
+    }
+
+    @Test
+    void keysAndParametersDecideWhoIsInAGroup() {
+        createShop();
+        run(
+                1,
+                "CREATE INDEX nulls_first ON lines (tenant NULLS FIRST, abs(n)) WHERE n > 0",
+                "CREATE INDEX descending ON lines (tenant DESC)",
+                "CREATE INDEX computed ON lines ((tenant + 1))",
+                "CREATE TABLE second (id int, tenant int REFERENCES tenants, PRIMARY KEY (id, tenant))",
+                "CREATE TABLE keyless (tenant int REFERENCES tenants)",
+                "CREATE TABLE words (w text, n int, PRIMARY KEY (w, n))",
+                "CREATE INDEX by_locale ON words (w COLLATE \"de-x-icu\")",
+                "CREATE TABLE notes (w varchar(9), n int, PRIMARY KEY (w, n), FOREIGN KEY (w, n) REFERENCES words)");
+        String words = "\nwords notes words";
+        assertThat(members()).isEqualTo("tenants by_day lines nulls_first orders tenants" + words);
+
+        run(1, "ALTER TABLE orders SET (colocate = off)");
+        assertThat(members()).isEqualTo("lines lines nulls_first" + words);
+        run(
+                1,
+                "ALTER TABLE orders RESET (colocate)",
+                "DROP INDEX nulls_first",
+                "ALTER TABLE lines SET (colocation_group = 'shop')");
+        assertThat(notices("CREATE TABLE log (tenant int, n int) WITH (colocation_group = shop)"))
+                .containsExactly(
+                        "table \"log\" stays out of co-location group \"shop\" while it has no primary key");
+        assertThat(notices("ALTER TABLE notes SET (colocation_group = shop)").getFirst())
+                .contains("the type of its first key column");
+        run(
+                1,
+                "ALTER TABLE notes RESET (colocation_group)",
+                "ALTER TABLE log ADD PRIMARY KEY (tenant, n)");
+        assertThat(members()).isEqualTo("shop by_day lines log orders tenants" + words);
+        run(1, "CREATE ROLE ann", "ALTER TABLE log OWNER TO ann", "DROP TABLE notes, words");
+        assertThat(members()).isEqualTo("shop by_day lines orders tenants");
+
+        run(
+                1,
+                "DROP TABLE lines, orders",
+                "CREATE TABLE events (tenant int REFERENCES tenants, day int, PRIMARY KEY (tenant, day)) PARTITION BY LIST (day)",
+                "CREATE TABLE day1 PARTITION OF events FOR VALUES IN (1)",
+                "CREATE TABLE day2 PARTITION OF events FOR VALUES IN (2) WITH (colocate = on)",
+                "CREATE TABLE marks (tenant int PRIMARY KEY, day int, FOREIGN KEY (tenant, day) REFERENCES events)");
+        assertThat(members()).isEqualTo("tenants day1 day2 marks tenants");
+        run(1, "ALTER TABLE tenants SET (colocate = off)");
+        assertThat(members()).isEqualTo("events day1 day2 marks");
+        run(1, "ALTER TABLE tenants RESET (colocate)", "ALTER TABLE events SET (colocate = off)");
+        assertThat(members()).isEqualTo("tenants day2 tenants");
+
+        for (String bad :
+                List.of(
+                        "leader_zone = ''",
+                        "colocate = on, colocate = off",
+                        "colocation_group = " + "'" + "x".repeat(256) + "'")) {
+            assertThat(sql(1, "ALTER TABLE t SET (" + bad + ")")).startsWith("22023");
+        }
+        assertThat(sql(1, "CREATE TEMP TABLE mine (id int) WITH (colocate = off)"))
+                .startsWith("0A000");
+    }
+
+    @Test
+    void aTablesZoneWinsOverItsDatabasesAndThatOverTheClusters() {
+        createShop();
+        assertThat(notices("ALTER SYSTEM SET leader_zone = 'world'"))
+                .containsExactly("no node is in zone \"world\"; it has no effect until one is");
+        assertThat(rules().clusterZone()).isEqualTo("world");
+        assertThat(rules().zones()).isEmpty();
+        run(1, "ALTER DATABASE quorate SET leader_zone = 'eu'");
+        assertThat(notices("SELECT 1")).isEmpty();
+        assertThat(sql(2, "SHOW leader_zone")).isEqualTo("eu");
+        assertThat(rules().zones()).extracting(ZoneRule::zone).containsExactly("eu");
+        assertThat(sql(1, "SET leader_zone = 'us'")).startsWith("55P02");
+        assertThat(sql(1, "ALTER ROLE quorate SET leader_zone = 'us'")).startsWith("55P02");
+        assertThat(
+                        sql(
+                                1,
+                                "CREATE ROLE ann",
+                                "SET ROLE ann",
+                                "ALTER DATABASE quorate SET leader_zone = 'us'"))
+                .startsWith("42501");
+        assertThat(sql(1, "SET ROLE ann", "ALTER TABLE t SET (leader_zone = 'us')"))
+                .startsWith("42501");
+
+        run(1, "ALTER TABLE lines SET (leader_zone = 'us')");
+        assertThat(zones()).isEqualTo("lines us\norders us\nt eu\ntenants us");
+        assertThat(members()).isEqualTo("tenants by_day lines orders tenants");
+        run(1, "ALTER TABLE tenants SET (leader_zone = 'asia')");
+        assertThat(zones()).isEqualTo("lines us\norders asia\nt eu\ntenants asia");
+        assertThat(members()).isEqualTo("tenants by_day orders tenants");
+
+        List<ZoneRule> rules = rules().zones();
+        assertThat(rules).extracting(ZoneRule::zone).containsExactly("eu", "asia", "us");
+        KeyRange eu = new KeyRange(rules.get(0).keys().start(), rules.get(0).keys().end());
+        KeyRange asia = new KeyRange(rules.get(1).keys().start(), rules.get(1).keys().end());
+        assertThat(engines.mergePolicyOf(new NodeId(1)).allows(eu, asia, false)).isFalse();
+        run(
+                1,
+                "ALTER TABLE tenants RESET (leader_zone)",
+                "ALTER TABLE lines RESET (leader_zone)",
+                "ALTER DATABASE quorate RESET leader_zone");
+        assertThat(engines.mergePolicyOf(new NodeId(1)).allows(eu, asia, false)).isTrue();
+        assertThat(sql(2, "SHOW leader_zone")).isEqualTo("world");
+    }
+
+    @Test
+    void splitAndScatterActOnWholeSlices() {
+        createShop();
+        run(
+                2,
+                "ALTER TABLE orders SPLIT AT (10), (20, 5)",
+                "ALTER INDEX by_day SPLIT AT (20)",
+                "ALTER TABLE tenants SPLIT AT (30), (40), (50000)",
+                "ALTER INDEX by_id SPLIT AT (7)");
+        assertThat(regions("lines"))
+                .containsExactly(
+                        "lines (,10)",
+                        "lines/10 [10,20)",
+                        "lines/20 [20,30)",
+                        "lines/30 [30,40)",
+                        "lines/40 [40,50000)");
+        assertThat(regions("orders"))
+                .hasSize(15)
+                .contains("orders/20/5 [20,30)", "orders@by_id null", "orders@by_id/7 null");
+        assertThat(sql(1, "ALTER INDEX by_id SPLIT AT (1, 2)")).startsWith("42601");
+        assertThat(sql(1, "ALTER INDEX orders SPLIT AT (1)")).startsWith("42809");
+        assertThat(sql(1, "ALTER INDEX missing SPLIT AT (1)")).startsWith("42P01");
+
+        join(new NodeId(4));
+        run(1, "ALTER TABLE orders SCATTER");
+        String leaders =
+                "SELECT string_agg(DISTINCT leader::text, '+') FROM quorate_internal.table_regions"
+                        + " WHERE slice IS NOT NULL GROUP BY slice ORDER BY slice";
+        assertThat(sql(3, leaders).lines()).containsExactly("1", "2", "3", "4", "1", "2");
+        run(1, "ALTER TABLE lines SCATTER");
+        assertThat(sql(3, leaders).lines()).containsExactly("1", "2", "3", "4", "1", "2");
+
+        run(1, "CREATE ROLE ann", "ALTER TABLE lines OWNER TO ann");
+        assertThat(notices("SET ROLE ann", "ALTER TABLE lines SPLIT AT (5)").getFirst())
+                .startsWith("skipping 3 of the 4 members");
+        assertThat(regions("lines")).contains("lines/5 (,10)");
+        assertThat(regions("tenants")).hasSize(6);
+        assertThat(sql(1, "SET ROLE ann", "ALTER INDEX by_day SPLIT AT (5)")).startsWith("42501");
+    }
+
+    /// The first key and the slice of each region.
+    private List<String> regions(String table) {
+        return sql(3, "SHOW REGIONS FROM TABLE " + table)
+                .lines()
+                .map(row -> row.split(" ", -1))
+                .map(row -> row[1] + " " + row[row.length - 2])
+                .toList();
+    }
+
+    /// A line for each group: its name, then its members.
+    private String members() {
+        return sql(
+                2,
+                "SELECT colocation_group, string_agg(member, ' ' ORDER BY member)"
+                        + " FROM quorate_internal.colocation_groups, coalesce(index_name, table_name) member"
+                        + " GROUP BY 1, root ORDER BY 1");
+    }
+
+    private String zones() {
+        return sql(
+                2,
+                "SELECT DISTINCT table_name, leader_zone FROM quorate_internal.table_regions ORDER BY 1");
+    }
+
+    private List<String> notices(String... statements) {
+        Cluster.Node node = cluster.node(new NodeId(1));
+        return world.call(
+                node.env(),
+                () -> {
+                    try (SqlConversation session = engines.converse(node)) {
+                        List.of(statements).forEach(session::execute);
+                        return session.takeNotices();
+                    }
+                });
     }
 
     private void createShop() {

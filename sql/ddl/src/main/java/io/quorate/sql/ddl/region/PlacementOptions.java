@@ -1,0 +1,159 @@
+package io.quorate.sql.ddl.region;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.type.SqlType;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.ClusterNodes;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and checks the storage parameters of a [TablePlacement].
+public final class PlacementOptions {
+    /// Of a label or a zone.
+    private static final int NAME_CHARS_MAX = 255;
+
+    private static final Set<String> NAMES =
+            Set.of(
+                    TablePlacement.COLOCATE,
+                    TablePlacement.COLOCATION_GROUP,
+                    TablePlacement.LEADER_ZONE);
+
+    private PlacementOptions() {}
+
+    /// The options that are not about placement.
+    public static List<Option> others(List<Option> options) {
+        return options.stream().filter(option -> !NAMES.contains(option.name())).toList();
+    }
+
+    /// The parameters after SET of the options.
+    public static TablePlacement set(List<Option> options, TablePlacement current) {
+        Option colocate = find(TablePlacement.COLOCATE, options);
+        Option group = find(TablePlacement.COLOCATION_GROUP, options);
+        Option zone = find(TablePlacement.LEADER_ZONE, options);
+        return new TablePlacement(
+                colocate == null ? current.colocate() : Boolean.valueOf(colocate.flag()),
+                group == null ? current.colocationGroup() : nameIn(group),
+                zone == null ? current.leaderZone() : nameIn(zone));
+    }
+
+    /// The parameters after RESET of the options.
+    public static TablePlacement reset(List<Option> options, TablePlacement current) {
+        List<String> names = options.stream().map(Option::name).toList();
+        return new TablePlacement(
+                names.contains(TablePlacement.COLOCATE) ? null : current.colocate(),
+                names.contains(TablePlacement.COLOCATION_GROUP) ? null : current.colocationGroup(),
+                names.contains(TablePlacement.LEADER_ZONE) ? null : current.leaderZone());
+    }
+
+    /// Refuses the parameters for a temporary table, and warns of new ones that have no effect yet. Those are no errors,
+    /// because a dump adds primary keys last, and may be restored to a cluster with other zones.
+    ///
+    /// @param table as changed, and known to the session
+    public static void check(
+            TableDescriptor table, TablePlacement before, ClusterMeta meta, DdlSession session) {
+        TablePlacement now = table.placement();
+        if (Schema.isTemporary(table.schema()) && !now.equals(TablePlacement.NONE)) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cannot set the co-location or preferred zone of a temporary table");
+        }
+        String zone = now.leaderZone();
+        if (zone != null && !zone.equals(before.leaderZone())) {
+            checkZone(zone, meta, message -> session.warn("01000", message));
+        }
+        String label = now.colocationGroup();
+        if (label != null && !label.equals(before.colocationGroup())) {
+            String obstacle = obstacleTo(label, table, session.changes().known());
+            if (obstacle != null) {
+                session.warn(
+                        "01000",
+                        "table \"%s\" stays out of co-location group \"%s\" while %s"
+                                .formatted(table.name(), label, obstacle));
+            }
+        }
+    }
+
+    /// Throws 22023 for a name that is too long, and warns of a zone that no node has.
+    public static void checkZone(String zone, ClusterMeta meta, Consumer<String> warnings) {
+        requireShort(TablePlacement.LEADER_ZONE, zone);
+        ClusterNodes membership = meta.membership();
+        if (membership == null
+                || membership.status().stream()
+                        .map(NodeStatus::node)
+                        .noneMatch(node -> node.isMember() && node.zone().equals(zone))) {
+            warnings.accept("no node is in zone \"" + zone + "\"; it has no effect until one is");
+        }
+    }
+
+    private static @Nullable String obstacleTo(String label, TableDescriptor table, Schema schema) {
+        if (Boolean.FALSE.equals(DatabasePlacement.optionsOf(table, schema).colocate())) {
+            return "\"colocate\" is off";
+        }
+        if (table.hasHiddenRowId()) {
+            return "it has no primary key";
+        }
+        SqlType type = DatabasePlacement.keyTypeOf(table);
+        if (type == null) {
+            return "its primary key is hash-sharded or does not begin with a simple type";
+        }
+        List<TableDescriptor> others =
+                schema.tables().stream()
+                        .filter(other ->
+                                other.oid() != table.oid()
+                                        && label.equals(other.placement().colocationGroup())
+                                        && DatabasePlacement.keyTypeOf(other) != null)
+                        .toList();
+        boolean fits =
+                others.isEmpty()
+                        || others.stream()
+                                .anyMatch(other ->
+                                        type.equals(DatabasePlacement.keyTypeOf(other))
+                                                && schema.ownerOf(other.oid())
+                                                        == schema.ownerOf(table.oid()));
+        return fits
+                ? null
+                : "its owner or the type of its first key column is not that of table \"%s\""
+                        .formatted(others.getFirst().name());
+    }
+
+    private static @Nullable Option find(String name, List<Option> options) {
+        List<Option> given = options.stream().filter(option -> option.name().equals(name)).toList();
+        if (given.size() > 1) {
+            throw invalid("parameter \"" + name + "\" specified more than once")
+                    .withPosition(given.getLast().position());
+        }
+        return given.isEmpty() ? null : given.getFirst();
+    }
+
+    private static String nameIn(Option option) {
+        String text = option.text();
+        if (text.isEmpty()) {
+            throw invalid("parameter \"" + option.name() + "\" cannot be empty")
+                    .withHint("Remove it with RESET.")
+                    .withPosition(option.position());
+        }
+        requireShort(option.name(), text);
+        return text;
+    }
+
+    private static void requireShort(String parameter, String text) {
+        if (text.codePointCount(0, text.length()) > NAME_CHARS_MAX) {
+            throw invalid(
+                    "parameter \"%s\" has at most %d characters"
+                            .formatted(parameter, NAME_CHARS_MAX));
+        }
+    }
+
+    private static QuorateException invalid(String message) {
+        return new QuorateException(ErrorCode.INVALID_PARAMETER_VALUE, message);
+    }
+}

@@ -1,0 +1,59 @@
+package io.quorate.sql.system;
+
+import io.quorate.common.env.Env;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.SystemView.SystemColumn;
+import io.quorate.sql.ddl.region.CatalogPlacement;
+import io.quorate.sql.ddl.region.ColocationGroup;
+import io.quorate.sql.ddl.region.ColocationGroup.Member;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `quorate_internal.colocation_groups`: a row for each member of a co-location group in the current database. Like
+/// `pg_class`, it is for everyone.
+public final class ColocationGroupsView {
+    private static final long OID = 13_915;
+
+    private ColocationGroupsView() {}
+
+    public static SystemView of(Env env) {
+        return new SystemView(
+                OID,
+                Oids.INTERNAL_SCHEMA,
+                "colocation_groups",
+                List.of(
+                        new SystemColumn("colocation_group", SqlType.TEXT, true),
+                        new SystemColumn("root", SqlType.REGCLASS, true),
+                        new SystemColumn("schema_name", SqlType.TEXT, true),
+                        new SystemColumn("table_name", SqlType.TEXT, true),
+                        new SystemColumn("index_name", SqlType.TEXT, false),
+                        new SystemColumn("leader_zone", SqlType.TEXT, false)),
+                context -> rows(env, context.schema()));
+    }
+
+    private static List<@Nullable Object[]> rows(Env env, Schema schema) {
+        CatalogPlacement placement = CatalogPlacement.inEffect(schema.catalog(), env);
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        for (ColocationGroup group : placement.groups()) {
+            if (schema.table(group.root()) == null) {
+                continue;
+            }
+            for (Member member : group.members()) {
+                rows.add(
+                        new @Nullable Object[] {
+                            group.name(),
+                            group.root(),
+                            member.table().schema(),
+                            member.table().name(),
+                            member.index().primary() ? null : member.index().name(),
+                            placement.zoneAt(member.range().start())
+                        });
+            }
+        }
+        return rows;
+    }
+}
