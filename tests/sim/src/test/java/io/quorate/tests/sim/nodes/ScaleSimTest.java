@@ -47,10 +47,15 @@ class ScaleSimTest {
     @EnumSource
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void twelveNodesCommitMoreThanThreeTimesWhatThreeDo(Limit limit) {
+        new SeedRunner("ScaleSimTest#twelveNodesCommitMoreThanThreeTimesWhatThreeDo", 3)
+                .run(seed -> growFromThreeToTwelve(seed, limit));
+    }
+
+    private static void growFromThreeToTwelve(long seed, Limit limit) {
         int clients = limit == Limit.CPU ? 16 : 4;
         int rowsPerSecond = limit == Limit.CPU ? 15 : 50;
         try (LoadedCluster loaded =
-                new LoadedCluster(1, limit, rowsPerSecond, SplitConfig.STANDARD)) {
+                new LoadedCluster(seed, limit, rowsPerSecond, SplitConfig.STANDARD)) {
             loaded.split(48);
             loaded.awaitOneLeader(5);
             loaded.load(clients);
@@ -70,7 +75,7 @@ class ScaleSimTest {
             long transfers = loaded.transfers();
             double twelve = loaded.commitsPerSecond(limit == Limit.CPU ? 60 : 20);
             System.out.printf(
-                    "%s: %.0f commits a second on 3 nodes, %.0f on 12%n", limit, three, twelve);
+                    "%s, seed %d: %.0f commits a second on 3 nodes, %.0f on 12%n", limit, seed, three, twelve);
             assertThat(twelve).as("%s", loaded).isGreaterThanOrEqualTo(3.2 * three);
             // A store whose applier falls a second behind loses its leaders by election, so
             // saturated storage is never steady.
