@@ -23,9 +23,14 @@ public final class SimProcessor {
 
     /// Has the calling thread wait for its turn, and then compute for so long.
     public void compute(Env env, long nanos) {
+        charge(nanos);
+        env.tasks().sleepNanos(freeAtNanos - world.nowNanos());
+    }
+
+    /// Adds work that the caller does not wait for. It delays those who [#compute] later.
+    public void charge(long nanos) {
         freeAtNanos = Math.max(freeAtNanos, world.nowNanos()) + nanos;
         chargedNanos += nanos;
-        env.tasks().sleepNanos(freeAtNanos - world.nowNanos());
     }
 
     /// From now on this share of the processor, from 0 to 1, reads as used. It delays nobody.

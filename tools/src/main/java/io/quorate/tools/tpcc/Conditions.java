@@ -1,6 +1,8 @@
 package io.quorate.tools.tpcc;
 
 import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -31,8 +33,13 @@ public final class Conditions {
 
     /// Prints a line for each condition, with some keys that break it, and returns whether all hold.
     public static boolean check(String url, PrintWriter out) throws SQLException {
+        return check(DriverManager.getConnection(url), out);
+    }
+
+    /// As the other, on a connection that it closes.
+    public static boolean check(Connection connection, PrintWriter out) throws SQLException {
         boolean allHold = true;
-        try (Session session = new Session(url)) {
+        try (Session session = new Session(connection)) {
             session.change(0, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY");
             int number = 1;
             for (Condition condition : all(Scale.read(session))) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
 
 /// Creates the tables and fills them by COPY. The rows depend only on the scale, so two servers get the same.
 public final class Loader {
@@ -25,6 +26,7 @@ public final class Loader {
     private static final int FIRST_PAYMENT = 10;
 
     private final Connection connection;
+    private final CopyIn copyIn;
     private final Scale scale;
     private final RandomValues random;
 
@@ -33,8 +35,15 @@ public final class Loader {
 
     private long rows;
 
-    private Loader(Connection connection, Scale scale) {
+    /// COPY FROM STDIN, for which JDBC has no method.
+    public interface CopyIn {
+        /// Returns the number of rows.
+        long run(String sql, String data) throws SQLException, IOException;
+    }
+
+    private Loader(Connection connection, CopyIn copyIn, Scale scale) {
         this.connection = connection;
+        this.copyIn = copyIn;
         this.scale = scale;
         this.random = new RandomValues(SEED, scale);
     }
@@ -42,8 +51,16 @@ public final class Loader {
     /// Replaces the tables, and returns the number of rows.
     public static long load(String url, Scale scale) throws SQLException, IOException {
         try (Connection connection = DriverManager.getConnection(url)) {
-            return new Loader(connection, scale).load();
+            CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();
+            return load(
+                    connection, (sql, data) -> copies.copyIn(sql, new StringReader(data)), scale);
         }
+    }
+
+    /// As the other, on a connection of any driver, which stays open.
+    public static long load(Connection connection, CopyIn copyIn, Scale scale)
+            throws SQLException, IOException {
+        return new Loader(connection, copyIn, scale).load();
     }
 
     private long load() throws SQLException, IOException {
@@ -201,13 +218,7 @@ public final class Loader {
     }
 
     private void copy(String table, StringBuilder batch) throws SQLException, IOException {
-        rows +=
-                connection
-                        .unwrap(PGConnection.class)
-                        .getCopyAPI()
-                        .copyIn(
-                                "COPY " + table + " FROM STDIN",
-                                new StringReader(batch.toString()));
+        rows += copyIn.run("COPY " + table + " FROM STDIN", batch.toString());
         batch.setLength(0);
     }
 

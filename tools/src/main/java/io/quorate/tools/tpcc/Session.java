@@ -16,7 +16,11 @@ final class Session implements AutoCloseable {
     private final Map<String, PreparedStatement> statements = new HashMap<>();
 
     Session(String url) throws SQLException {
-        connection = DriverManager.getConnection(url);
+        this(DriverManager.getConnection(url));
+    }
+
+    Session(Connection connection) throws SQLException {
+        this.connection = connection;
         connection.setAutoCommit(false);
     }
 

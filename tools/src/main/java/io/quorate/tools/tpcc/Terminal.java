@@ -1,6 +1,8 @@
 package io.quorate.tools.tpcc;
 
 import io.quorate.tools.bank.SqlStates;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,7 +34,12 @@ public final class Terminal implements AutoCloseable {
     ///
     /// @param number from 0
     public Terminal(String url, Scale scale, int number, long seed) throws SQLException {
-        session = new Session(url);
+        this(DriverManager.getConnection(url), scale, number, seed);
+    }
+
+    /// Takes over a connection, and closes it in the end.
+    public Terminal(Connection connection, Scale scale, int number, long seed) throws SQLException {
+        session = new Session(connection);
         random = new RandomValues(seed, scale);
         warehouse = number % scale.warehouses() + 1;
         district = number / scale.warehouses() % Scale.DISTRICTS + 1;

@@ -53,6 +53,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Three nodes of a simulated world, and any that join them, each of the shipped classes from the log up to transactions. The
@@ -80,13 +81,14 @@ public final class Cluster {
     private final SimWorld world;
     private final Layout layout;
     private final GarbageConfig garbage;
-    private final RegionStoreOptions regionOptions;
+    private RegionStoreOptions regionOptions;
     private final Consumer<Node> clients;
     private final Map<NodeId, MemoryStorage> storages = new TreeMap<>();
     private final Map<NodeId, Node> nodes = new TreeMap<>();
     private final Map<NodeId, RegionStore> stores = new TreeMap<>();
     private boolean collects = true;
     private int tickMillis = 50;
+    private UnaryOperator<Env> envs = UnaryOperator.identity();
 
     /// The map that each node begins with; a spare machine has none until it is admitted.
     private final Map<NodeId, ClusterMap> firstMaps = new TreeMap<>();
@@ -156,6 +158,16 @@ public final class Cluster {
     /// Slower Raft ticks make long runs cheaper. To be called before the world runs.
     public void tickEvery(int millis) {
         tickMillis = millis;
+    }
+
+    /// Replaces the tiny caches and flushes that the seed chose. To be called before the world runs.
+    public void storeBy(RegionStoreOptions options) {
+        regionOptions = options;
+    }
+
+    /// Wraps the environment of each life of each node. To be called before the world runs.
+    public void wrapEnvs(UnaryOperator<Env> wrapper) {
+        envs = wrapper;
     }
 
     /// Starts nodes without planted faults.
@@ -401,7 +413,9 @@ public final class Cluster {
         }
         try {
             Node node =
-                    open(env, Check.present(storages.get(env.node()), "every node has a storage"));
+                    open(
+                            envs.apply(env),
+                            Check.present(storages.get(env.node()), "every node has a storage"));
             clients.accept(node);
             nodes.put(env.node(), node);
         } catch (QuorateException e) {

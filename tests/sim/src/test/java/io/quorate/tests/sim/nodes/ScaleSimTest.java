@@ -75,7 +75,8 @@ class ScaleSimTest {
             long transfers = loaded.transfers();
             double twelve = loaded.commitsPerSecond(limit == Limit.CPU ? 60 : 20);
             System.out.printf(
-                    "%s, seed %d: %.0f commits a second on 3 nodes, %.0f on 12%n", limit, seed, three, twelve);
+                    "%s, seed %d: %.0f commits a second on 3 nodes, %.0f on 12%n",
+                    limit, seed, three, twelve);
             assertThat(twelve).as("%s", loaded).isGreaterThanOrEqualTo(3.2 * three);
             // A store whose applier falls a second behind loses its leaders by election, so
             // saturated storage is never steady.

@@ -1,0 +1,114 @@
+package io.quorate.tests.sim.scale;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.sim.SeedRunner;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/// The workload starts on one leader, and placement alone makes it use the whole cluster.
+///
+/// `-Dquorate.nodes=6` runs only a cluster of that size, and `-Dquorate.progress=true` prints a line every twenty rounds.
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+class TpccScaleSimTest {
+    private static final int STEP_ROUNDS = 20;
+
+    /// Longer than placement waits between two steps: a new leader settles in 30 rounds, and spreading takes ten more.
+    private static final int REST_ROUNDS = 60;
+
+    private static final int CONVERGENCE_ROUNDS_MAX = 800;
+
+    /// A smaller cluster is measured for longer, so that chance has as little part in its figure.
+    private static final int MEASURED_NODE_ROUNDS = 960;
+
+    private static final int MEASURED_ROUNDS_MIN = 100;
+
+    @Test
+    void twelveNodesCommitAtLeastThreePointThreeTimesWhatThreeDo() {
+        new SeedRunner("TpccScaleSimTest", 10).run(TpccScaleSimTest::compare);
+    }
+
+    private static void compare(long seed) {
+        Integer only = Integer.getInteger("quorate.nodes");
+        if (only != null) {
+            commitsPerSecond(seed, only);
+            return;
+        }
+        double three = commitsPerSecond(seed, 3);
+        double twelve = commitsPerSecond(seed, 12);
+        System.out.printf(
+                Locale.ROOT,
+                "seed %d: 12 nodes commit %.2f times what 3 do%n",
+                seed,
+                twelve / three);
+        assertThat(twelve).isGreaterThanOrEqualTo(3.3 * three);
+    }
+
+    private static double commitsPerSecond(long seed, int nodes) {
+        try (TpccCluster tpcc = new TpccCluster(seed, nodes)) {
+            Progress empty = Progress.of(tpcc);
+            tpcc.load();
+            Progress start = awaitRest(tpcc, "idle", STEP_ROUNDS);
+            assertThat(start.leadingNodes()).as("nodes that lead at the start").isOne();
+
+            tpcc.startTerminals();
+            Progress rested = awaitRest(tpcc, "converging", REST_ROUNDS);
+            Progress end = rested;
+            int measuredRounds = Math.max(MEASURED_ROUNDS_MIN, MEASURED_NODE_ROUNDS / nodes);
+            for (int rounds = 0; rounds < measuredRounds; rounds += STEP_ROUNDS) {
+                end = step(tpcc, "measuring", end);
+            }
+            tpcc.stopTerminals();
+            tpcc.assertConsistent();
+
+            System.out.printf(
+                    Locale.ROOT,
+                    "seed %d, %d nodes, at rest after %d rounds: %s%n  per commit: %s%n"
+                            + "  %.0f simulated s and %d commits in %.0f s of CPU, of which %.0f s for the load%n",
+                    seed,
+                    nodes,
+                    (rested.nanos() - start.nanos()) / TpccCluster.ROUND.toNanos() - REST_ROUNDS,
+                    end.describeSince(rested),
+                    end.workSince(rested),
+                    (double) end.nanos() / 1e9,
+                    end.commits(),
+                    (double) (Progress.of(tpcc).cpuNanos() - empty.cpuNanos()) / 1e9,
+                    (double) (start.cpuNanos() - empty.cpuNanos()) / 1e9);
+            for (Work work : Work.values()) {
+                assertThat(tpcc.count(work)).as("%s is charged", work).isPositive();
+            }
+            assertThat(end.moves()).as("moves under a steady load").isEqualTo(rested.moves());
+            return end.commitsPerSecondSince(rested);
+        }
+    }
+
+    /// Runs until nothing has moved for so many rounds.
+    private static Progress awaitRest(TpccCluster tpcc, String phase, int restRounds) {
+        Progress now = Progress.of(tpcc);
+        int quietRounds = 0;
+        for (int rounds = STEP_ROUNDS; quietRounds < restRounds; rounds += STEP_ROUNDS) {
+            Progress before = now;
+            now = step(tpcc, phase, before);
+            quietRounds = now.moves().equals(before.moves()) ? quietRounds + STEP_ROUNDS : 0;
+            assertThat(rounds - quietRounds)
+                    .as("rounds until placement rests: %s", now.describeSince(before))
+                    .isLessThanOrEqualTo(CONVERGENCE_ROUNDS_MAX);
+        }
+        return now;
+    }
+
+    private static Progress step(TpccCluster tpcc, String phase, Progress before) {
+        tpcc.world.runFor(TpccCluster.ROUND.multipliedBy(STEP_ROUNDS));
+        Progress now = Progress.of(tpcc);
+        if (Boolean.getBoolean("quorate.progress")) {
+            System.out.printf(
+                    "seed %d at %d s, %s: %s%n",
+                    tpcc.world.seed(),
+                    now.nanos() / 1_000_000_000L,
+                    phase,
+                    now.describeSince(before));
+        }
+        return now;
+    }
+}
