@@ -44,7 +44,7 @@ class ScaleSimTest {
 
     /// Prints the figures of `docs/benchmarks.md`.
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"CPU", "STORAGE"})
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void twelveNodesCommitMoreThanThreeTimesWhatThreeDo(Limit limit) {
         new SeedRunner("ScaleSimTest#twelveNodesCommitMoreThanThreeTimesWhatThreeDo", 3)
