@@ -32,6 +32,7 @@ import io.quorate.raftstore.driver.StoreThreads;
 import io.quorate.raftstore.driver.WriteTask;
 import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.raftstore.internal.NodeHealth;
+import io.quorate.raftstore.internal.Proposal;
 import io.quorate.raftstore.internal.RegionPlacement;
 import io.quorate.raftstore.liveness.LivenessLoop;
 import io.quorate.raftstore.log.GroupLog;
@@ -470,6 +471,12 @@ public final class RaftStore implements Closeable {
         if (placing != null) {
             placing.resume();
         }
+    }
+
+    /// Proposes entries to groups of this store, which logs them in one write unless they are bulk. That is not atomic: each
+    /// group takes and commits its entry by itself. For Quorate's own modules; the type is internal.
+    public void propose(List<Proposal> batch) {
+        threads.propose(batch);
     }
 
     /// Waits until the log durably holds every entry that regions have applied so far, and says that it is committed.

@@ -23,6 +23,10 @@ final class ListMachine implements StateMachine {
     private final Mailbox<Role> roles;
     private final boolean keepsState;
     volatile Runnable beforeApply = () -> {};
+
+    /// Runs on the Raft loop, for each committed entry.
+    volatile Runnable onLoop = () -> {};
+
     private long appliedIndex;
     private long appliedTerm;
     private long leadingTerm;
@@ -89,6 +93,12 @@ final class ListMachine implements StateMachine {
     @Override
     public @Nullable Membership members() {
         return members;
+    }
+
+    @Override
+    public boolean makesGroups(ByteSlice data) {
+        onLoop.run();
+        return false;
     }
 
     @Override

@@ -10,10 +10,12 @@ import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotSource;
+import io.quorate.raftstore.internal.BatchingMachine;
 import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +27,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /// A thread that calls the state machines of its groups, in the order given for each group. Slow work goes to
-/// [Workers], and only the later work of the same group waits for it.
+/// [Workers], and only the later work of the same group waits for it. The entries of all [BatchingMachine]s that are due in
+/// a round are applied together.
 public final class Applier {
     private static final int TASKS_MAX = 1024;
     private static final long IDLE_NANOS = 3_600_000_000_000L;
@@ -69,6 +72,9 @@ public final class Applier {
     private final Set<Replica> urgent = new LinkedHashSet<>();
 
     sealed interface Event {
+        /// The work from one round of a loop.
+        record Posted(List<Work> work) implements Event {}
+
         /// A worker is done with the group's entries.
         record Resume(Replica replica) implements Event {}
 
@@ -80,7 +86,7 @@ public final class Applier {
         record Stop() implements Event {}
     }
 
-    sealed interface Work extends Event {
+    sealed interface Work {
         Replica replica();
 
         /// Committed entries.
@@ -140,11 +146,12 @@ public final class Applier {
         return env.tasks().startUrgentLoop(name, this::run);
     }
 
-    void post(Work work) {
-        if (work instanceof Work.Unhurried) {
-            mailbox.postWithin(UNHURRIED_NANOS, work);
+    /// Takes the list over.
+    void post(List<Work> work) {
+        if (work.stream().allMatch(Work.Unhurried.class::isInstance)) {
+            mailbox.postWithin(UNHURRIED_NANOS, new Event.Posted(work));
         } else {
-            mailbox.post(work);
+            mailbox.post(new Event.Posted(work));
         }
     }
 
@@ -179,7 +186,7 @@ public final class Applier {
                 beginStep();
                 for (Event event : arrived) {
                     switch (event) {
-                        case Work work -> handle(work);
+                        case Event.Posted(List<Work> work) -> work.forEach(this::handle);
                         case Event.Resume(Replica replica) ->
                                 Check.present(
                                                 suspended.remove(replica),
@@ -192,15 +199,15 @@ public final class Applier {
                         case Event.Stop _ -> stopping = true;
                     }
                 }
-                applyUrgent();
                 long now = env.clock().nanos();
                 if (now - dueNanos >= 0 || stopping) {
-                    isBusy = !pending.isEmpty();
+                    isBusy = pending.size() > urgent.size();
                     dueNanos = isBusy ? now + UNHURRIED_NANOS : now;
-                    applyPending();
-                    now = env.clock().nanos();
+                    urgent.addAll(pending.keySet());
                 }
-                busy.rest(now);
+                applyPending(urgent);
+                urgent.clear();
+                busy.rest(env.clock().nanos());
             }
         } catch (RuntimeException | Error e) {
             env.halt(FAILURE, e);
@@ -216,10 +223,9 @@ public final class Applier {
 
     private void handle(Work work) {
         if (!(work instanceof Work.Apply || work instanceof Work.Unhurried)) {
-            List<Work.Apply> earlier = pending.remove(work.replica());
-            if (earlier != null) {
+            if (pending.containsKey(work.replica())) {
                 urgent.remove(work.replica());
-                dispatch(work.replica(), earlier);
+                applyPending(List.of(work.replica()));
             }
         }
         List<Work> waiting = suspended.get(work.replica());
@@ -257,52 +263,74 @@ public final class Applier {
         pending.computeIfAbsent(work.replica(), _ -> new ArrayList<>()).add(work);
     }
 
-    private void applyUrgent() {
-        for (Replica replica : urgent) {
-            dispatch(
-                    replica, Check.present(pending.remove(replica), "an urgent group has entries"));
+    private void applyPending(Collection<Replica> replicas) {
+        List<Work.Apply> step = new ArrayList<>();
+        int entries = 0;
+        for (Replica replica : replicas) {
+            List<Work.Apply> tasks = Check.present(pending.remove(replica), "it has entries");
+            if (isSlow(replica, tasks)) {
+                suspended.put(replica, new ArrayList<>());
+                slowAppliers.submit(() -> applyAside(replica, tasks));
+                continue;
+            }
+            Work.Apply all = joined(replica, tasks);
+            int count = all.entries().size();
+            if (count > entriesPerStep || !(replica.stateMachine() instanceof BatchingMachine)) {
+                applyInSteps(all);
+                continue;
+            }
+            if (entries > 0 && entries + count > entriesPerStep) {
+                applyStep(step, entries);
+                step.clear();
+                entries = 0;
+            }
+            step.add(all);
+            entries += count;
         }
-        urgent.clear();
-    }
-
-    private void applyPending() {
-        pending.forEach(this::dispatch);
-        pending.clear();
-    }
-
-    private void dispatch(Replica replica, List<Work.Apply> tasks) {
-        beginStep();
-        if (isSlow(replica, tasks)) {
-            suspended.put(replica, new ArrayList<>());
-            slowAppliers.submit(() -> applyAside(replica, tasks));
-        } else {
-            applyInSteps(replica, joined(replica, tasks));
+        if (entries > 0) {
+            applyStep(step, entries);
         }
     }
 
-    private void applyInSteps(Replica replica, Work.Apply all) {
+    private void applyInSteps(Work.Apply all) {
         int total = all.entries().size();
         for (int from = 0; from < total; ) {
             int count = Math.min(entriesPerStep, total - from);
-            apply(
-                    count == total
-                            ? all
-                            : new Work.Apply(
-                                    replica,
+            applyStep(
+                    List.of(
+                            new Work.Apply(
+                                    all.replica(),
                                     all.entries().subList(from, from + count),
                                     all.promises().subList(from, from + count),
-                                    all.awaited()));
-            long nanos = Math.max(1, busy.stepNanos(env.clock().nanos()));
-            entriesPerStep =
-                    Math.clamp(
-                            count * STEP_NANOS / nanos,
-                            STEP_ENTRIES_MIN,
-                            Math.min(entriesPerStep + count, STEP_ENTRIES_MAX));
+                                    all.awaited())),
+                    count);
             from += count;
-            if (from < total) {
-                beginStep();
+        }
+    }
+
+    /// @param tasks one, or several of batching machines
+    private void applyStep(List<Work.Apply> tasks, int entries) {
+        beginStep();
+        if (tasks.size() == 1) {
+            apply(tasks.getFirst());
+        } else {
+            List<BatchingMachine.Part> parts = new ArrayList<>(tasks.size());
+            for (Work.Apply task : tasks) {
+                parts.add(
+                        new BatchingMachine.Part(
+                                (BatchingMachine) task.replica().stateMachine(), task.entries()));
+            }
+            List<List<Object>> results = parts.getFirst().machine().applyAll(parts);
+            for (int i = 0; i < tasks.size(); i++) {
+                applied(tasks.get(i), results.get(i));
             }
         }
+        long nanos = Math.max(1, busy.stepNanos(env.clock().nanos()));
+        entriesPerStep =
+                Math.clamp(
+                        entries * STEP_NANOS / nanos,
+                        STEP_ENTRIES_MIN,
+                        Math.min(entriesPerStep + entries, STEP_ENTRIES_MAX));
     }
 
     private static boolean isSlow(Replica replica, List<Work.Apply> tasks) {
@@ -345,9 +373,12 @@ public final class Applier {
     }
 
     private static void apply(Work.Apply task) {
+        applied(task, task.replica().stateMachine().apply(task.entries()));
+    }
+
+    private static void applied(Work.Apply task, List<Object> results) {
         Replica replica = task.replica();
         List<CommittedEntry> entries = task.entries();
-        List<Object> results = replica.stateMachine().apply(entries);
         Check.that(
                 results.size() == entries.size(),
                 "a state machine gives one result per entry: %d for %d",

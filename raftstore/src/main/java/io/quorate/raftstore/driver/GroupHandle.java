@@ -53,6 +53,10 @@ public final class GroupHandle implements LocalGroup {
         this.status = status;
     }
 
+    Replica replica() {
+        return replica;
+    }
+
     @Override
     public GroupId id() {
         return replica.id();

@@ -27,6 +27,9 @@ public final class LogWriter {
     /// A write waits so long at most for the rounds under way.
     private static final long ROUNDS_NANOS_MAX = 200_000L;
 
+    /// The same for the loops that have a share of a batch of proposals. Only a loop that is stuck takes so long.
+    private static final long SHARES_NANOS_MAX = 50_000_000L;
+
     /// A probe is passed on after a sync that ended within this time.
     private static final long SYNC_AGE_NANOS_MAX = 400_000_000L;
 
@@ -45,6 +48,8 @@ public final class LogWriter {
     private final Consumer<GroupId> heldUpBy;
 
     private final Mailbox<Request> mailbox = new Mailbox<>();
+    private final ProposalGate gate =
+            new ProposalGate(() -> mailbox.post(new Request.RoundEnded()));
     private final ArrayDeque<WriteTask> waiting = new ArrayDeque<>();
     private final List<Probe> probes = new ArrayList<>();
 
@@ -91,6 +96,10 @@ public final class LogWriter {
         mailbox.post(new Request.Write(task));
     }
 
+    ProposalGate gate() {
+        return gate;
+    }
+
     /// A loop began a round, at the end of which it may have a task.
     void beginRound() {
         rounds.incrementAndGet();
@@ -131,6 +140,7 @@ public final class LogWriter {
                 gather(waitNanos());
                 if (!waiting.isEmpty()) {
                     awaitRounds();
+                    awaitShares();
                     writeSome();
                 }
                 passProbes();
@@ -152,6 +162,22 @@ public final class LogWriter {
             gather(left);
         }
         awaitsRounds = false;
+    }
+
+    /// Afterwards `waiting` has either all tasks of a batch of proposals, or none.
+    private void awaitShares() {
+        long deadline = env.clock().nanos() + SHARES_NANOS_MAX;
+        while (!gate.close() && !stopping && !stalled) {
+            long left = deadline - env.clock().nanos();
+            if (left <= 0) {
+                break;
+            }
+            gather(left);
+        }
+        if (!mailbox.isEmpty()) {
+            gather(0);
+        }
+        gate.open();
     }
 
     private void gather(long waitNanos) {

@@ -27,6 +27,11 @@ public sealed interface LoopEvent {
             Replica replica, long expectedTerm, ByteSlice data, Promise<ProposeResult> promise)
             implements LoopEvent {}
 
+    /// A loop's share of a batch of proposals.
+    ///
+    /// @param isGated whether the [ProposalGate] counts it, because other loops have shares too
+    record ProposedAll(List<Proposed> proposals, boolean isGated) implements LoopEvent {}
+
     /// @param anywhere whether a follower may ask its leader
     record ReadAsked(Replica replica, boolean anywhere, Promise<ReadResult> promise)
             implements LoopEvent {}

@@ -13,8 +13,10 @@ import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -70,7 +72,10 @@ public final class RaftLoop {
 
     /// Posted after the round's writes. A group that an entry makes may get another loop, and must not write before the
     /// commit of that entry is written.
-    private final List<Applier.Work> forAppliers = new ArrayList<>();
+    private final Map<Applier, List<Applier.Work>> forAppliers = new LinkedHashMap<>();
+
+    /// The round's shares that the [ProposalGate] counts.
+    private int gatedShares;
 
     private long ticks;
     private boolean stopping;
@@ -120,7 +125,7 @@ public final class RaftLoop {
     }
 
     void apply(Applier.Work work) {
-        forAppliers.add(work);
+        forAppliers.computeIfAbsent(work.replica().applier(), _ -> new ArrayList<>()).add(work);
     }
 
     BusyTime busy() {
@@ -189,6 +194,10 @@ public final class RaftLoop {
             case LoopEvent.Proposed proposed -> {
                 proposed.replica().propose(proposed);
                 touched(proposed.replica());
+            }
+            case LoopEvent.ProposedAll share -> {
+                share.proposals().forEach(this::handle);
+                gatedShares += share.isGated() ? 1 : 0;
             }
             case LoopEvent.ReadAsked read -> {
                 read.replica().read(read.anywhere(), read.promise());
@@ -396,7 +405,11 @@ public final class RaftLoop {
             }
         }
         ownTasks.clear();
-        forAppliers.forEach(work -> work.replica().applier().post(work));
+        if (gatedShares > 0) {
+            writer.gate().leave(gatedShares);
+            gatedShares = 0;
+        }
+        forAppliers.forEach(Applier::post);
         forAppliers.clear();
     }
 
@@ -431,6 +444,8 @@ public final class RaftLoop {
             for (LoopEvent event : late) {
                 switch (event) {
                     case LoopEvent.Proposed proposed -> proposed.replica().propose(proposed);
+                    case LoopEvent.ProposedAll share ->
+                            share.proposals().forEach(each -> each.replica().propose(each));
                     case LoopEvent.ReadAsked read ->
                             read.replica().read(read.anywhere(), read.promise());
                     case LoopEvent.Opened opened ->

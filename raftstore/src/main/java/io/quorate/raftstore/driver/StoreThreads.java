@@ -3,6 +3,7 @@ package io.quorate.raftstore.driver;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Tasks;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.internal.Proposal;
 import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
 import java.util.ArrayList;
@@ -78,6 +79,11 @@ public final class StoreThreads {
 
     public List<RaftLoop> loops() {
         return loops;
+    }
+
+    /// See [ProposalGate].
+    public void propose(List<Proposal> batch) {
+        writer.gate().propose(batch);
     }
 
     public RaftLoop assignLoop() {
