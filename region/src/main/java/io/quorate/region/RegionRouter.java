@@ -1,13 +1,17 @@
 package io.quorate.region;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Parallel;
+import io.quorate.common.env.Priority;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.admission.WriteAdmission;
 import io.quorate.region.admission.WriteCost;
 import io.quorate.region.api.KeyError;
@@ -29,6 +33,7 @@ import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.region.internal.RegionCaller;
+import io.quorate.region.internal.RegionTask;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionFinder;
 import io.quorate.region.route.RegionServices;
@@ -38,7 +43,9 @@ import io.quorate.region.route.RouteCache;
 import io.quorate.region.split.PreSplitter;
 import io.quorate.tso.internal.MajorityHint;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +70,11 @@ public final class RegionRouter implements RegionClient, RegionCaller {
 
     /// A leader whose disk is full has found another one by then, if there is any with room.
     private static final long HAND_OVER_NANOS = 3_000_000_000L;
+
+    /// One thread evaluates the calls of a batch, and each replica applies them in one step.
+    private static final int BATCH_CALLS_MAX = 64;
+
+    private static final long BATCH_BYTES_MAX = 256 << 10;
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
@@ -119,6 +131,46 @@ public final class RegionRouter implements RegionClient, RegionCaller {
             return new SendResult.Unavailable("it was cancelled");
         }
         return new Sending(key, timeoutNanos, request).run();
+    }
+
+    @Override
+    public <T> List<T> callAll(
+            Env callerEnv,
+            String name,
+            int width,
+            long timeoutNanos,
+            List<? extends RegionTask<T>> tasks) {
+        List<Member<T>> members = new ArrayList<>(tasks.size());
+        List<Supplier<Boolean>> work = new ArrayList<>();
+        Map<NodeId, Batch<T>> open = new HashMap<>();
+        for (RegionTask<T> task : tasks) {
+            Member<T> member = new Member<>(task, timeoutNanos);
+            members.add(member);
+            RegionLocation route = tasks.size() == 1 ? null : cache.find(task.key());
+            NodeId leader = route == null ? null : route.leader();
+            if (route == null || leader == null || !takesBatches(leader)) {
+                work.add(member::runAlone);
+                continue;
+            }
+            Batch<T> batch = open.get(leader);
+            if (batch == null || !batch.hasRoomFor(task)) {
+                Batch<T> next = new Batch<>(leader);
+                work.add(() -> next.run(name, width, timeoutNanos));
+                open.put(leader, next);
+                batch = next;
+            }
+            batch.add(member, route);
+        }
+        Parallel.all(callerEnv, name, width, work);
+        return members.stream().map(Member::result).toList();
+    }
+
+    private boolean takesBatches(NodeId node) {
+        return isHere(node) || ClusterFeature.NODE_COMMITS.isActive(env);
+    }
+
+    private boolean isHere(NodeId node) {
+        return local != null && node.equals(env.node());
     }
 
     @Override
@@ -242,6 +294,106 @@ public final class RegionRouter implements RegionClient, RegionCaller {
                 .withHint("Use smaller values in the statement.");
     }
 
+    /// A task of [#callAll], and its result.
+    private final class Member<T> {
+        private final RegionTask<T> task;
+        private final long timeoutNanos;
+        private @Nullable T result;
+
+        Member(RegionTask<T> task, long timeoutNanos) {
+            this.task = task;
+            this.timeoutNanos = timeoutNanos;
+        }
+
+        boolean runAlone() {
+            return run(() -> call(task.key(), timeoutNanos, task::call));
+        }
+
+        boolean run(Supplier<SendResult> first) {
+            result = task.run(first);
+            return true;
+        }
+
+        T result() {
+            return Check.present(result, "every task has run");
+        }
+    }
+
+    /// The tasks whose first tries go to one node in one call. From its reply on, each is a [Sending] like any other.
+    private final class Batch<T> {
+        private final NodeId target;
+        private final List<Member<T>> members = new ArrayList<>();
+        private final List<RegionLocation> routes = new ArrayList<>();
+        private long bytes;
+
+        Batch(NodeId target) {
+            this.target = target;
+        }
+
+        /// Bulk writes have their own timeouts and queue, so they travel alone.
+        boolean hasRoomFor(RegionTask<T> task) {
+            long bytesMax =
+                    Priority.current().isBulk() ? WriteCost.LARGE_BYTES_MIN : BATCH_BYTES_MAX;
+            return members.size() < BATCH_CALLS_MAX && bytes + task.bytes() < bytesMax;
+        }
+
+        void add(Member<T> member, RegionLocation route) {
+            members.add(member);
+            routes.add(route);
+            bytes += member.task.bytes();
+        }
+
+        boolean run(String name, int width, long timeoutNanos) {
+            if (members.size() == 1 || Cancellation.isWanted()) {
+                members.forEach(Member::runAlone);
+                return true;
+            }
+            List<Sending> sendings = new ArrayList<>(members.size());
+            List<RegionCall> calls = new ArrayList<>(members.size());
+            for (int i = 0; i < members.size(); i++) {
+                RegionTask<T> task = members.get(i).task;
+                sendings.add(new Sending(task.key(), timeoutNanos, task::call));
+                calls.add(sendings.getLast().callFor(routes.get(i)));
+            }
+            CallResult<List<RegionReply>> all = send(calls, timeoutNanos);
+            List<Supplier<Boolean>> unfinished = new ArrayList<>(0);
+            for (int i = 0; i < members.size(); i++) {
+                Member<T> member = members.get(i);
+                Sending sending = sendings.get(i);
+                RegionLocation route = routes.get(i);
+                CallResult<RegionReply> own = partOf(all, i);
+                Supplier<SendResult> first = () -> sending.resume(route, target, own);
+                if (own instanceof CallResult.Answered<RegionReply>(RegionReply.Answer answer)
+                        && member.task.endsWith(answer)) {
+                    member.run(first);
+                } else {
+                    unfinished.add(() -> member.run(first));
+                }
+            }
+            Parallel.all(env, name, width, unfinished);
+            return true;
+        }
+
+        private CallResult<List<RegionReply>> send(List<RegionCall> calls, long timeoutNanos) {
+            long tryNanos = Math.min(timeoutNanos, TRY_NANOS);
+            return local != null && isHere(target)
+                    ? new CallResult.Answered<>(local.executeAll(calls, tryNanos))
+                    : env.network().call(target, RegionServices.BATCH, calls, tryNanos);
+        }
+
+        private static CallResult<RegionReply> partOf(
+                CallResult<List<RegionReply>> all, int place) {
+            return switch (all) {
+                case CallResult.Answered<List<RegionReply>>(List<RegionReply> replies) ->
+                        new CallResult.Answered<>(replies.get(place));
+                case CallResult.NotSent<List<RegionReply>>(String why) ->
+                        new CallResult.NotSent<>(why);
+                case CallResult.NoAnswer<List<RegionReply>>(String why) ->
+                        new CallResult.NoAnswer<>(why);
+            };
+        }
+    }
+
     /// What a try leads to.
     private sealed interface Next {
         record TryAtOnce() implements Next {}
@@ -275,9 +427,17 @@ public final class RegionRouter implements RegionClient, RegionCaller {
         }
 
         SendResult run() {
-            while (true) {
-                RegionLocation route = finder.find(key, retries.leftNanos());
-                switch (route == null ? new Next.TryLater() : tryAt(route)) {
+            return runFrom(tryAgain());
+        }
+
+        /// Goes on after a first try that was part of a [Batch].
+        SendResult resume(RegionLocation route, NodeId target, CallResult<RegionReply> result) {
+            return runFrom(judge(route, target, result));
+        }
+
+        private SendResult runFrom(Next first) {
+            for (Next next = first; ; next = tryAgain()) {
+                switch (next) {
                     case Next.End end -> {
                         return end.result();
                     }
@@ -292,9 +452,17 @@ public final class RegionRouter implements RegionClient, RegionCaller {
             }
         }
 
-        private Next tryAt(RegionLocation route) {
+        private Next tryAgain() {
+            RegionLocation route = finder.find(key, retries.leftNanos());
+            if (route == null) {
+                return new Next.TryLater();
+            }
             NodeId target = target(route);
-            return switch (call(target, route)) {
+            return judge(route, target, call(target, route));
+        }
+
+        private Next judge(RegionLocation route, NodeId target, CallResult<RegionReply> result) {
+            return switch (result) {
                 case CallResult.Answered<RegionReply> answered ->
                         switch (answered.reply()) {
                             case RegionReply.Answer answer -> {
@@ -362,7 +530,7 @@ public final class RegionRouter implements RegionClient, RegionCaller {
             return replicas.get(own);
         }
 
-        private CallResult<RegionReply> call(NodeId target, RegionLocation route) {
+        RegionCall callFor(RegionLocation route) {
             RegionDescriptor region = route.region();
             RegionCall call = request.apply(new RegionHeader(region.id(), region.epoch()));
             RegionRequest toSend = call.request();
@@ -373,6 +541,12 @@ public final class RegionRouter implements RegionClient, RegionCaller {
                             || toSend instanceof RegionRequest.PessimisticLock;
             commitsAtOnce =
                     toSend instanceof RegionRequest.Prewrite prewrite && prewrite.computesCommit();
+            return call;
+        }
+
+        private CallResult<RegionReply> call(NodeId target, RegionLocation route) {
+            RegionCall call = callFor(route);
+            RegionRequest toSend = call.request();
             long tryNanos = Math.min(retries.leftNanos(), TRY_NANOS);
             if (local != null && target.equals(env.node())) {
                 return new CallResult.Answered<>(local.execute(call, tryNanos));

@@ -51,6 +51,7 @@ import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.mvcc.RecordTimes;
 import io.quorate.region.replica.Deadline;
 import io.quorate.region.replica.DeferredProposals;
+import io.quorate.region.replica.ProposalBatch;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
 import io.quorate.region.replica.ReplicaMetrics;
@@ -75,6 +76,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,7 +185,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         options.garbageMin(),
                         groups.changes(),
                         groups.requests(),
-                        new DeferredProposals(env),
+                        new DeferredProposals(env, groups::propose),
                         new AtomicLong());
         recorder = new ClosedRecorder(env, groups);
         closer = new TimestampCloser(context, replicas, recorder);
@@ -235,6 +237,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 .serve(
                         RegionServices.REGION,
                         (_, call) -> execute(call, options.requestTimeoutNanos()));
+        env.network()
+                .serve(
+                        RegionServices.BATCH,
+                        (_, calls) -> executeAll(calls, RegionServices.BATCH_NANOS));
         env.network().serve(RegionServices.LOCATE, (_, range) -> locate(range));
         env.network().serve(RegionServices.READ_INDEX, (_, request) -> readIndex(request));
         QuietRegions quiet = new QuietRegions(context, replicas);
@@ -393,16 +399,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         || request instanceof RegionRequest.Load)
                 && replica.isLeading()) {
             WriteCost cost = WriteCost.of(request);
-            RegionError refusal = monitor.refusal();
+            RegionError refusal = refusalOfData(request, cost);
             if (refusal != null) {
-                return cost.isBulk() && refusal instanceof RegionError.ServerBusy
-                        ? WriteAdmission.THROTTLED
-                        : refusal;
-            }
-            GroupId group = request.header().region().group();
-            if (!groups.hasRoomFor(group)
-                    && !(mayUseReserve(request) && groups.hasReserveFor(group))) {
-                return new RegionError.DiskFull();
+                return refusal;
             }
             return admission.run(
                     cost,
@@ -410,6 +409,51 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                     () -> executeOn(replica, call, usualNanos + cost.extraNanos()));
         }
         return executeOn(replica, call, usualNanos);
+    }
+
+    @Override
+    public List<RegionReply> executeAll(List<RegionCall> calls, long timeoutNanos) {
+        try {
+            return new CallBatch(this, context)
+                    .run(calls, Math.min(timeoutNanos, options.requestTimeoutNanos()));
+        } catch (InvariantBroken broken) {
+            throw broken.fatal();
+        }
+    }
+
+    /// See [RegionReplica#stage]. Null where the call has to be [executed][#execute].
+    @Nullable Supplier<RegionReply> stage(RegionCall call, ProposalBatch batch, Deadline deadline) {
+        RegionRequest request = call.request();
+        RegionReplica replica = closed ? null : replicas.get(request.header().region());
+        if (replica == null) {
+            return null;
+        }
+        if (!(request instanceof RegionRequest.Prewrite)) {
+            return replica.stage(request, batch, deadline);
+        }
+        WriteCost cost = WriteCost.of(request);
+        if (!replica.isLeading()
+                || refusalOfData(request, cost) != null
+                || !admission.admitsAtOnce(cost, replica.descriptor())) {
+            return null;
+        }
+        long beganNanos = env.clock().nanos();
+        Supplier<RegionReply> staged = replica.stage(request, batch, deadline);
+        return staged == null ? null : () -> admission.noted(cost, beganNanos, staged.get());
+    }
+
+    /// Why a leader takes no new data now; null if it does.
+    private @Nullable RegionError refusalOfData(RegionRequest request, WriteCost cost) {
+        RegionError refusal = monitor.refusal();
+        if (refusal != null) {
+            return cost.isBulk() && refusal instanceof RegionError.ServerBusy
+                    ? WriteAdmission.THROTTLED
+                    : refusal;
+        }
+        GroupId group = request.header().region().group();
+        return groups.hasRoomFor(group) || (mayUseReserve(request) && groups.hasReserveFor(group))
+                ? null
+                : new RegionError.DiskFull();
     }
 
     private RegionReply executeOn(RegionReplica replica, RegionCall call, long timeoutNanos) {

@@ -92,7 +92,16 @@ public final class WriteAdmission {
         if (!pacer.admit(cost.bytes(), backlogs.ofMajority(region.replicas()), WAIT_NANOS)) {
             return new RegionError.ServerBusy("writes are slowed down for compaction");
         }
-        RegionReply reply = write.get();
+        return noted(cost, beganNanos, write.get());
+    }
+
+    /// Whether a write may go on without [#run], because it would not wait there. Its reply has to be [#noted].
+    public boolean admitsAtOnce(WriteCost cost, RegionDescriptor region) {
+        return !cost.isBulk() && backlogs.ofMajority(region.replicas()) == 0;
+    }
+
+    /// Records the latency of a commit, and returns its reply.
+    public RegionReply noted(WriteCost cost, long beganNanos, RegionReply reply) {
         if (cost.isSmall()
                 && reply instanceof RegionReply.Prewritten done
                 && done.error() == null

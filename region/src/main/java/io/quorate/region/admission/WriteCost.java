@@ -10,7 +10,9 @@ import io.quorate.region.api.RegionRequest;
 /// @param isBulk whether it queues as bulk work. A small write never does, because it may hold locks that commits need
 public record WriteCost(long bytes, boolean isBulk) {
     private static final WriteCost NONE = new WriteCost(0, false);
-    private static final long LARGE_BYTES_MIN = 32 << 10;
+
+    /// No smaller write is bulk.
+    public static final long LARGE_BYTES_MIN = 32 << 10;
 
     /// About two seconds for a MiB.
     private static final long EXTRA_NANOS_PER_BYTE = 2_000;

@@ -1,14 +1,37 @@
 package io.quorate.region.internal;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Parallel;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionHeader;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Sends [RegionCall]s, as [RegionClient#send] sends the released requests.
 public interface RegionCaller {
     SendResult call(ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> call);
+
+    /// Runs tasks on several regions at once, and returns their results in the same order. A router sends the first calls
+    /// to the regions of each node as one. A task that has to wait or to try again does not delay the others' further calls.
+    ///
+    /// @param width how many calls are under way at most
+    /// @param timeoutNanos of each first call
+    default <T> List<T> callAll(
+            Env env,
+            String name,
+            int width,
+            long timeoutNanos,
+            List<? extends RegionTask<T>> tasks) {
+        List<Supplier<T>> work = new ArrayList<>(tasks.size());
+        for (RegionTask<T> task : tasks) {
+            work.add(() -> task.run(() -> call(task.key(), timeoutNanos, task::call)));
+        }
+        return Parallel.all(env, name, width, work);
+    }
 
     /// Whether a call for this key is expected to run on the caller's thread. Only a hint.
     default boolean isLedHere(ByteSlice key) {

@@ -74,17 +74,18 @@ final class LockWaiting {
                 : reply;
     }
 
+    WritePipeline.Work workOf(Prewrite request) {
+        return new WritePipeline.Work(
+                request.header(),
+                request.mutations().stream().map(Mutation::key).toList(),
+                request.computesCommit(),
+                newestRead ->
+                        new PrewriteCommand(request, newestRead, context.faults().skipLockCheck()));
+    }
+
     RegionReply prewrite(Prewrite request, long tryNanos) {
-        WritePipeline.Work work =
-                new WritePipeline.Work(
-                        request.header(),
-                        request.mutations().stream().map(Mutation::key).toList(),
-                        request.computesCommit(),
-                        newestRead ->
-                                new PrewriteCommand(
-                                        request, newestRead, context.faults().skipLockCheck()));
         return run(
-                work,
+                workOf(request),
                 new Claim(request.start(), RowLock.UPDATE, Claim.Kind.PREWRITE),
                 request.waitMillis(),
                 tryNanos,

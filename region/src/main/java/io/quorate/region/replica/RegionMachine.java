@@ -8,7 +8,7 @@ import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotSource;
-import io.quorate.raftstore.api.StateMachine;
+import io.quorate.raftstore.internal.BatchingMachine;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
@@ -39,6 +39,7 @@ import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies a region's log to the engine. Entries that come together become one batch, which holds
 /// the mark of the last of them as well, so data and mark are never apart, not even after a crash.
-final class RegionMachine implements StateMachine {
+/// The batches of several regions are written as one if they hold nothing but writes.
+final class RegionMachine implements BatchingMachine {
     /// A batch ends after the entry that brings it to this size. A short write may move a value of several kilobytes.
     private static final int BATCH_WRITES_MAX = 2_048;
 
@@ -487,12 +489,102 @@ final class RegionMachine implements StateMachine {
 
     @Override
     public List<Object> apply(List<CommittedEntry> entries) {
+        return apply(entries, decode(entries));
+    }
+
+    @Override
+    public List<List<Object>> applyAll(List<Part> parts) {
+        List<List<Object>> results = new ArrayList<>(parts.size());
+        List<Writes> together = new ArrayList<>(parts.size());
+        int writes = 0;
+        for (Part part : parts) {
+            RegionMachine machine = (RegionMachine) part.machine();
+            List<@Nullable RegionEntry> decoded = decode(part.entries());
+            int count = countWrites(part.entries(), decoded);
+            if (count > BATCH_WRITES_MAX) {
+                results.add(machine.apply(part.entries(), decoded));
+                continue;
+            }
+            if (writes + count > BATCH_WRITES_MAX) {
+                applyTogether(together);
+                together.clear();
+                writes = 0;
+            }
+            results.add(new ArrayList<>(decoded.size()));
+            together.add(new Writes(machine, part.entries(), decoded, results.getLast()));
+            writes += count;
+        }
+        applyTogether(together);
+        return results;
+    }
+
+    /// Entries of one region that change nothing but its keys, and the list for their results.
+    private record Writes(
+            RegionMachine machine,
+            List<CommittedEntry> entries,
+            List<@Nullable RegionEntry> decoded,
+            List<Object> results) {}
+
+    /// The largest integer if an entry does anything else than to write keys.
+    private static int countWrites(
+            List<CommittedEntry> entries, List<@Nullable RegionEntry> decoded) {
+        int count = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            if (decoded.get(i) instanceof RegionEntry.Write write) {
+                count += write.writes().writes().size();
+            } else if (decoded.get(i) != null || entries.get(i).members() != null) {
+                return Integer.MAX_VALUE;
+            }
+        }
+        return count;
+    }
+
+    /// The regions of a store do not overlap, so the order of their writes does not matter. Each applied index is in the same
+    /// batch as its data, and no region reports anything before the engine has that.
+    private void applyTogether(List<Writes> regions) {
+        List<Batch> batches = new ArrayList<>(regions.size());
+        EngineBatch writes = new EngineBatch();
+        Map<ByteSlice, ByteSlice> replaced = new HashMap<>();
+        merged.shared().lock();
+        try {
+            for (Writes region : regions) {
+                int count = region.entries().size();
+                if (region.machine().isStopped) {
+                    region.results()
+                            .addAll(Collections.nCopies(count, new ApplyResult.StaleEpoch()));
+                    continue;
+                }
+                Batch batch = region.machine().new Batch(replaced);
+                for (int i = 0; i < count; i++) {
+                    region.results()
+                            .add(batch.add(region.entries().get(i), region.decoded().get(i)));
+                }
+                region.machine().beginWrite(batch);
+                writes.writes().addAll(batch.writes.writes());
+                batches.add(batch);
+            }
+            if (!batches.isEmpty()) {
+                engine.write(writes, replaced);
+            }
+            batches.forEach(batch -> batch.machine().endWrite(batch));
+        } finally {
+            merged.shared().unlock();
+        }
+    }
+
+    /// Null for each entry without data.
+    private static List<@Nullable RegionEntry> decode(List<CommittedEntry> entries) {
         List<@Nullable RegionEntry> decoded = new ArrayList<>(entries.size());
-        boolean merges = false;
         for (CommittedEntry entry : entries) {
-            RegionEntry content = entry.data().isEmpty() ? null : RegionEntry.decode(entry.data());
+            decoded.add(entry.data().isEmpty() ? null : RegionEntry.decode(entry.data()));
+        }
+        return decoded;
+    }
+
+    private List<Object> apply(List<CommittedEntry> entries, List<@Nullable RegionEntry> decoded) {
+        boolean merges = false;
+        for (RegionEntry content : decoded) {
             merges |= content instanceof RegionEntry.Merge(_, MergeStep.Commit _);
-            decoded.add(content);
         }
         TieredLock.Mode lock = merges ? merged.exclusive() : merged.shared();
         lock.lock();
@@ -500,17 +592,17 @@ final class RegionMachine implements StateMachine {
             if (isStopped) {
                 return Collections.nCopies(entries.size(), new ApplyResult.StaleEpoch());
             }
-            Batch batch = new Batch();
+            Batch batch = new Batch(new HashMap<>());
             List<Object> results = new ArrayList<>(entries.size());
             for (int i = 0; i < entries.size(); i++) {
                 // Files do not wait for the batch, and must not overtake the locks that they
                 // replace.
                 if ((decoded.get(i) instanceof RegionEntry.Ingest
-                                || batch.writes.writes().size() >= BATCH_WRITES_MAX)
-                        && !batch.writes.isEmpty()
+                                || batch.size() >= BATCH_WRITES_MAX)
+                        && batch.size() > 0
                         && !batch.isLost) {
                     write(batch);
-                    batch = new Batch();
+                    batch = new Batch(new HashMap<>());
                 }
                 results.add(
                         batch.isLost
@@ -519,7 +611,7 @@ final class RegionMachine implements StateMachine {
                 if (decoded.get(i) instanceof RegionEntry.Checksum(_, long id)
                         && results.getLast() instanceof ApplyResult.Written) {
                     write(batch);
-                    batch = new Batch();
+                    batch = new Batch(new HashMap<>());
                     listener.checksumDue(id);
                 }
             }
@@ -531,6 +623,13 @@ final class RegionMachine implements StateMachine {
     }
 
     private void write(Batch batch) {
+        beginWrite(batch);
+        engine.write(batch.writes, batch.replaced);
+        endWrite(batch);
+    }
+
+    private void beginWrite(Batch batch) {
+        batch.newLocks.forEach((key, locks) -> batch.writes.put(Family.LOCK, key, locks));
         RegionRecords.putApplied(batch.writes, batch.descriptor.id(), batch.applied);
         if (!batch.mergeState.equals(mergeState)) {
             RegionRecords.putMergeState(batch.writes, batch.descriptor.id(), batch.mergeState);
@@ -538,7 +637,9 @@ final class RegionMachine implements StateMachine {
         changes.addKeysOf(batch.writes, batch.applied.index());
         cache.beginWrite(() -> changedKeys(batch.writes));
         cache.dead().beginWrite(batch.writes);
-        engine.write(batch.writes, batch.replaced);
+    }
+
+    private void endWrite(Batch batch) {
         cache.dead().endWrite();
         cache.endWrite(() -> HeadUpdates.of(batch.writes));
         if (batch.movesRows) {
@@ -606,7 +707,12 @@ final class RegionMachine implements StateMachine {
     /// Entries on their way into the engine.
     private final class Batch {
         private final EngineBatch writes = new EngineBatch();
-        private final Map<ByteSlice, ByteSlice> replaced = new HashMap<>();
+        private final Map<ByteSlice, ByteSlice> replaced;
+
+        /// The locks of keys that have none in the engine once `writes` is there. They are added last, unless the batch removes
+        /// them again: a follower that applies a prewrite and its commit together writes neither a lock nor a tombstone.
+        private final Map<ByteSlice, ByteSlice> newLocks = new LinkedHashMap<>();
+
         private final List<ByteSlice> removedLocks = new ArrayList<>();
         private final List<RegionDescriptor> newRegions = new ArrayList<>();
         private boolean changesLocks;
@@ -626,6 +732,19 @@ final class RegionMachine implements StateMachine {
 
         /// Whether rows went otherwise than by `writes`.
         private boolean movesRows;
+
+        /// @param replaced shared by the batches that are written together
+        Batch(Map<ByteSlice, ByteSlice> replaced) {
+            this.replaced = replaced;
+        }
+
+        RegionMachine machine() {
+            return RegionMachine.this;
+        }
+
+        int size() {
+            return writes.writes().size() + newLocks.size();
+        }
 
         /// @param content null for an entry without data
         ApplyResult add(CommittedEntry entry, @Nullable RegionEntry content) {
@@ -750,8 +869,14 @@ final class RegionMachine implements StateMachine {
             long records = 0;
             Timestamp newest = applied.newest();
             for (EngineBatch.Write one : write.writes().writes()) {
-                writes.add(one);
                 ByteSlice value = one.value();
+                if (one.family() != Family.LOCK || !isNewLock(one.key(), write)) {
+                    writes.add(one);
+                } else if (value == null) {
+                    newLocks.remove(one.key());
+                } else {
+                    newLocks.put(one.key(), value);
+                }
                 if (value != null && one.family() != Family.LOCK) {
                     versionBytes += (long) one.key().length() + value.length();
                 }
@@ -766,6 +891,10 @@ final class RegionMachine implements StateMachine {
             }
             applied = applied.withWritten(applied.unswept() + records, newest);
             return new ApplyResult.Written();
+        }
+
+        private boolean isNewLock(ByteSlice key, RegionEntry.Write write) {
+            return write.foundNoLocks() || (!newLocks.isEmpty() && newLocks.containsKey(key));
         }
 
         /// At once and durably, before the batch: a crash in between has it done again. The versions are the first of their
@@ -851,51 +980,6 @@ final class RegionMachine implements StateMachine {
                             RegionRecords.exists(engine, id)
                                     || newRegions.stream()
                                             .anyMatch(region -> region.id().equals(id)));
-        }
-    }
-
-    /// How a region is cut.
-    static final class Division {
-        private Division() {}
-
-        /// The parts in key order. The first keeps the id; all have the same, higher version, which
-        /// grows by the number of new regions.
-        static List<RegionDescriptor> of(
-                RegionDescriptor whole, List<ByteSlice> at, List<RegionId> newRegions) {
-            Check.that(
-                    isPossible(whole, at, newRegions), "a region is cut at keys inside, ascending");
-            RegionEpoch epoch =
-                    new RegionEpoch(
-                            whole.epoch().version() + at.size(), whole.epoch().confVersion());
-            List<RegionDescriptor> parts = new ArrayList<>();
-            RegionId id = whole.id();
-            ByteSlice start = whole.range().start();
-            for (int i = 0; i <= at.size(); i++) {
-                @Nullable ByteSlice end = i < at.size() ? at.get(i) : whole.range().end();
-                parts.add(
-                        new RegionDescriptor(
-                                id, epoch, new KeyRange(start, end), whole.replicas()));
-                if (end != null && i < at.size()) {
-                    id = newRegions.get(i);
-                    start = end;
-                }
-            }
-            return parts;
-        }
-
-        static boolean isPossible(
-                RegionDescriptor whole, List<ByteSlice> at, List<RegionId> newRegions) {
-            if (at.isEmpty() || at.size() != newRegions.size()) {
-                return false;
-            }
-            ByteSlice previous = whole.range().start();
-            for (ByteSlice key : at) {
-                if (key.compareTo(previous) <= 0 || !whole.range().contains(key)) {
-                    return false;
-                }
-                previous = key;
-            }
-            return newRegions.stream().distinct().count() == newRegions.size();
         }
     }
 }

@@ -37,6 +37,7 @@ import io.quorate.region.internal.RegionCall;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.HeldLocks;
+import io.quorate.region.replica.WritePipeline.Work;
 import io.quorate.region.replica.concurrency.Latches;
 import io.quorate.region.replica.concurrency.LockWaiters;
 import io.quorate.region.replica.concurrency.ReadGuard;
@@ -51,6 +52,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -284,8 +286,7 @@ public final class RegionReplica {
             return new RegionError.ServerBusy("the region is being opened or closed");
         }
         if (isLeading()) {
-            load.count(call.request());
-            context.requests().mark(groupId);
+            count(call.request());
         }
         try {
             return answer(open, call, timeoutNanos);
@@ -296,6 +297,38 @@ public final class RegionReplica {
             // It is thrown where keys are read: never once a command is proposed.
             return new RegionError.ServerBusy(error.message());
         }
+    }
+
+    /// As [WritePipeline#stage], for the requests that end a transaction. Null for any other, and for one that would wait.
+    public @Nullable Supplier<RegionReply> stage(
+            RegionRequest request, ProposalBatch batch, Deadline deadline) {
+        Opened open = opened;
+        if (open == null) {
+            return null;
+        }
+        RegionHeader header = request.header();
+        Work work =
+                switch (request) {
+                    case RegionRequest.Prewrite prewrite when prewrite.waitMillis() == 0 ->
+                            open.locks.workOf(prewrite);
+                    case RegionRequest.Commit commit -> Work.of(header, new CommitCommand(commit));
+                    case RegionRequest.Rollback rollback ->
+                            Work.of(header, new RollbackCommand(rollback));
+                    case RegionRequest.PessimisticRollback rollback ->
+                            Work.of(header, new PessimisticRollbackCommand(rollback));
+                    default -> null;
+                };
+        Supplier<RegionReply> staged =
+                work == null ? null : open.writes.stage(work, batch, deadline);
+        if (staged != null && isLeading()) {
+            count(request);
+        }
+        return staged;
+    }
+
+    private void count(RegionRequest request) {
+        load.count(request);
+        context.requests().mark(groupId);
     }
 
     /// See [FollowerReads].
@@ -415,7 +448,7 @@ public final class RegionReplica {
                     _ -> new RegionReply.Split(null, List.of(machine.descriptor())));
         }
         // A request that is repeated after its regions were merged again must not reuse their ids.
-        if (!RegionMachine.Division.isPossible(descriptor, split.at(), split.newRegions())
+        if (!Division.isPossible(descriptor, split.at(), split.newRegions())
                 || split.newRegions().stream()
                         .anyMatch(id -> RegionRecords.tombstone(context.engine(), id) != null)) {
             return new RegionError.KeyNotInRegion(descriptor);

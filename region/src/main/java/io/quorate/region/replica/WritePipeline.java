@@ -14,6 +14,7 @@ import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
+import io.quorate.raftstore.internal.Proposal;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
@@ -41,6 +42,7 @@ import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,15 +119,29 @@ final class WritePipeline {
             RegionHeader header,
             List<ByteSlice> keys,
             boolean computesCommit,
-            Function<Timestamp, WriteCommand> command) {}
+            Function<Timestamp, WriteCommand> command) {
+        static Work of(RegionHeader header, WriteCommand command) {
+            return new Work(header, command.keys(), false, _ -> command);
+        }
+    }
 
     RegionReply run(RegionHeader header, WriteCommand command, Deadline deadline) {
-        return replyOf(
-                tryOnce(
-                        new Work(header, command.keys(), false, _ -> command),
-                        null,
-                        null,
-                        deadline));
+        return replyOf(tryOnce(Work.of(header, command), null, null, deadline));
+    }
+
+    /// Evaluates a command without waiting for anything, and adds its entry to a batch.
+    ///
+    /// @return waits for the reply, once the batch is submitted; null, with nothing done, if one of the latches is held
+    @Nullable Supplier<RegionReply> stage(Work work, ProposalBatch batch, Deadline deadline) {
+        Latches.Holding latch = latches.tryAcquire(work.keys());
+        if (latch == null) {
+            return null;
+        }
+        context.metrics().commands().increment();
+        Attempt attempt =
+                new Attempt(work.header(), work.keys(), deadline, work.computesCommit(), null);
+        Decision decision = attempt.decideUnder(latch, work.command(), batch);
+        return () -> replyOf(attempt.conclude(decision));
     }
 
     /// Runs a command once.
@@ -205,7 +221,8 @@ final class WritePipeline {
     private record Judged(
             WriteCommand command,
             WriteCommand.Outcome outcome,
-            Map<ByteSlice, ByteSlice> replaced) {}
+            Map<ByteSlice, ByteSlice> replaced,
+            boolean foundNoLocks) {}
 
     /// One run of a command from its latches to its answer.
     private final class Attempt {
@@ -254,36 +271,51 @@ final class WritePipeline {
                 return new Try.Replied(
                         new RegionError.ServerBusy("other requests work on the keys"));
             }
+            ProposalBatch batch = new ProposalBatch(context.deferred());
+            Decision decision = decideUnder(latch, command, batch);
+            batch.submit();
+            return conclude(decision);
+        }
+
+        /// Releases the latches: at once, or when the fate of the command's entry is known.
+        Decision decideUnder(
+                Latches.Holding latch,
+                Function<Timestamp, WriteCommand> command,
+                ProposalBatch batch) {
             Decision decision = null;
             try {
-                decision = Priority.inheriting(latch::isBlocking, () -> decide(command));
+                decision = Priority.inheriting(latch::isBlocking, () -> decide(command, batch));
             } finally {
                 if (!(decision instanceof Decision.Proposed)) {
                     finish(latch);
                 }
             }
+            if (decision instanceof Decision.Proposed proposed) {
+                proposed.fate()
+                        .whenDone(fate -> {
+                            if (fate
+                                    instanceof ProposeResult.Applied(_, _, ApplyResult.Written _)) {
+                                change(proposed.term().held(), proposed.judged());
+                                deletions.applied(proposed.judged().outcome().writes());
+                            }
+                            finish(latch);
+                        });
+            }
+            return decision;
+        }
+
+        /// Waits for the answer.
+        Try conclude(Decision decision) {
             return switch (decision) {
                 case Decision.Refused refused -> new Try.Replied(refused.error());
                 case Decision.InLine inLine -> new Try.MustWait(inLine.locked(), inLine.waiter());
                 case Decision.Done done -> new Try.Replied(replyTo(done));
-                case Decision.Proposed proposed -> {
-                    proposed.fate()
-                            .whenDone(fate -> {
-                                if (fate
-                                        instanceof
-                                        ProposeResult.Applied(_, _, ApplyResult.Written _)) {
-                                    change(proposed.term().held(), proposed.judged());
-                                    deletions.applied(proposed.judged().outcome().writes());
-                                }
-                                finish(latch);
-                            });
-                    yield new Try.Replied(replyTo(proposed));
-                }
+                case Decision.Proposed proposed -> new Try.Replied(replyTo(proposed));
             };
         }
 
         /// What comes of the command, under the latches.
-        private Decision decide(Function<Timestamp, WriteCommand> command) {
+        private Decision decide(Function<Timestamp, WriteCommand> command, ProposalBatch batch) {
             // Leadership and borders may have changed while it waited for the latches.
             Leadership.Term term = leadership.current();
             RegionError changed = refusal();
@@ -293,7 +325,7 @@ final class WritePipeline {
             Judged judged = evaluate(command, term.held());
             RegionReply.Answer reply = judged.outcome().reply();
             if (!judged.outcome().writes().isEmpty() || judged.outcome().files() != null) {
-                return new Decision.Proposed(propose(term, judged), judged, term);
+                return new Decision.Proposed(propose(term, judged, batch), judged, term);
             }
             change(term.held(), judged);
             if (waiter != null && reply.error() instanceof KeyError.Locked locked) {
@@ -345,7 +377,7 @@ final class WritePipeline {
             // The safe point may rise until the entry is applied, which looks again.
             RegionReply.Answer refusal = ready.refusalAt(machine.retention().safePoint());
             if (refusal != null) {
-                return new Judged(ready, WriteCommand.Outcome.unchanged(refusal), Map.of());
+                return new Judged(ready, WriteCommand.Outcome.unchanged(refusal), Map.of(), false);
             }
             CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
@@ -372,8 +404,16 @@ final class WritePipeline {
                 return new Judged(
                         ready,
                         logged,
-                        ready.latchesAllKeys() ? reader.replacedBy(logged.writes()) : Map.of());
+                        ready.latchesAllKeys() ? reader.replacedBy(logged.writes()) : Map.of(),
+                        isAsyncPrewrite(outcome) && !reader.hasFoundLocks());
             }
+        }
+
+        /// Only its locks are short-lived enough for a follower to see them come and go in one batch.
+        private boolean isAsyncPrewrite(WriteCommand.Outcome outcome) {
+            return computesCommit
+                    && outcome.reply() instanceof RegionReply.Prewritten prewritten
+                    && prewritten.committedAt() == null;
         }
 
         private WriteCommand.Outcome withFiles(WriteCommand.Outcome outcome, MvccReader reader) {
@@ -390,7 +430,8 @@ final class WritePipeline {
             }
         }
 
-        private Promise<ProposeResult> propose(Leadership.Term term, Judged judged) {
+        private Promise<ProposeResult> propose(
+                Leadership.Term term, Judged judged, ProposalBatch batch) {
             // Not the current epoch: a split may have been applied since the keys were checked.
             Timestamp opensFor = judged.command().opensFor();
             VersionFiles files = judged.outcome().files();
@@ -403,19 +444,27 @@ final class WritePipeline {
                                     header.epoch(),
                                     opensFor,
                                     judged.outcome().writes(),
-                                    judged.replaced())
+                                    judged.replaced(),
+                                    judged.foundNoLocks()
+                                            && ClusterFeature.NODE_COMMITS.isActive(context.env()))
                             : new RegionEntry.Ingest(header.epoch(), opensFor, files);
             ByteSlice bytes = entry.encode();
             if (bytes.length() > ENTRY_BYTES_MAX) {
                 throw new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)
                         .withHint("Use shorter keys.");
             }
-            if (judged.command().onlyCleansUp()) {
-                context.deferred().defer(this::isAwaited);
-            } else {
+            if (judged.command().earlyAnswerAsOf() != null) {
+                // Its answer relies on its place in the log, and a split could overtake a batch.
                 context.deferred().release();
+                return group.propose(term.number(), bytes);
             }
-            return group.propose(term.number(), bytes);
+            Proposal proposal = new Proposal(group, term.number(), bytes, new Promise<>());
+            if (judged.command().onlyCleansUp()) {
+                batch.addCleanUp(proposal, this::isAwaited);
+            } else {
+                batch.add(proposal);
+            }
+            return proposal.result();
         }
 
         private boolean isAwaited() {

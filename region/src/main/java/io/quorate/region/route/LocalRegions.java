@@ -17,6 +17,11 @@ public interface LocalRegions {
     /// As [io.quorate.region.api.RegionService#handle], giving up after about `timeoutNanos`.
     RegionReply execute(RegionCall call, long timeoutNanos);
 
+    /// Runs calls to several regions, and returns their replies in the same order.
+    default List<RegionReply> executeAll(List<RegionCall> calls, long timeoutNanos) {
+        return calls.stream().map(call -> execute(call, timeoutNanos)).toList();
+    }
+
     /// The replicas here whose regions meet `range`, in key order.
     List<RegionLocation> locate(KeyRange range);
 

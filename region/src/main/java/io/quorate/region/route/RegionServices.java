@@ -1,5 +1,7 @@
 package io.quorate.region.route;
 
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.Codecs;
 import io.quorate.common.env.Network.Service;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionLocation;
@@ -18,6 +20,14 @@ public final class RegionServices {
     public static final Service<RegionCall, RegionReply> REGION =
             new Service<>(
                     "region", RegionCallCodec.around(RegionCodecs.REQUEST), RegionCodecs.REPLY);
+
+    /// Requests to several regions of the asked store, and their replies in the same order. From cluster version 4.
+    public static final Service<List<RegionCall>, List<RegionReply>> BATCH =
+            new Service<>("region-batch", framed(REGION.requests()), framed(REGION.replies()));
+
+    /// How long a store works on a [#BATCH]. It is less than the caller waits, so a region that is stuck does not cost the
+    /// replies of the others.
+    public static final long BATCH_NANOS = 1_500_000_000L;
 
     /// Which regions meet a range, as far as the asked store knows.
     public static final Service<KeyRange, List<RegionLocation>> LOCATE =
@@ -44,4 +54,12 @@ public final class RegionServices {
             new Service<>("region-close", CloseRequest.CODEC, CloseRequest.REPLY);
 
     private RegionServices() {}
+
+    /// A list of messages, each with its length, so that they can gain components at their ends.
+    private static <T> Codec<List<T>> framed(Codec<T> message) {
+        return Codecs.list(
+                Codecs.<T>of(
+                        (value, out) -> out.putBytes(Codecs.encode(message, value)),
+                        in -> Codecs.decode(message, in.getBytes())));
+    }
 }

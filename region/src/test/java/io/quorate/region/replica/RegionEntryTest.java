@@ -21,7 +21,8 @@ class RegionEntryTest {
             batch.delete(Family.LOCK, ByteSlice.utf8("key " + i));
         }
         RegionEntry entry =
-                new RegionEntry.Write(new RegionEpoch(1, 1), new Timestamp(2), batch, Map.of());
+                new RegionEntry.Write(
+                        new RegionEpoch(1, 1), new Timestamp(2), batch, Map.of(), false);
         ByteSlice bytes = entry.encode();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();

@@ -13,6 +13,7 @@ import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.SplitConfig;
+import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.MergePolicy;
@@ -34,7 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Region stores on three machines of a simulated world, over real Raft stores, with engines in memory
@@ -64,6 +65,8 @@ public final class RegionCluster implements AutoCloseable {
     private SplitConfig split = SplitConfig.STANDARD;
     private MergePolicy mergePolicy = MergePolicy.KEEP_MANUAL;
     private @Nullable BiConsumer<NodeId, String> beforeEngineCall;
+    private @Nullable BiConsumer<NodeId, EngineBatch> writeObserver;
+    private UnaryOperator<RaftStoreConfig> threads = UnaryOperator.identity();
     private long nextId = 16_384;
     private NodeId directoryHost = NODES.getFirst();
 
@@ -121,13 +124,25 @@ public final class RegionCluster implements AutoCloseable {
         return this;
     }
 
-    private static StorageEngine hooked(StorageEngine engine, Consumer<String> hook) {
+    /// Likewise. The observer gets each batch that a store writes to its engine.
+    public RegionCluster observingWrites(BiConsumer<NodeId, EngineBatch> observer) {
+        writeObserver = observer;
+        return this;
+    }
+
+    /// Likewise, in place of random numbers.
+    public RegionCluster withLoops(int loops, int appliers) {
+        threads = config -> config.withLoops(loops, appliers);
+        return this;
+    }
+
+    private static StorageEngine hooked(StorageEngine engine, BiConsumer<String, Object[]> hook) {
         return (StorageEngine)
                 Proxy.newProxyInstance(
                         StorageEngine.class.getClassLoader(),
                         new Class<?>[] {StorageEngine.class},
                         (_, method, arguments) -> {
-                            hook.accept(method.getName());
+                            hook.accept(method.getName(), arguments);
                             try {
                                 return method.invoke(engine, arguments);
                             } catch (InvocationTargetException failure) {
@@ -298,13 +313,26 @@ public final class RegionCluster implements AutoCloseable {
         if (storage == null) {
             throw new AssertionError("no storage for " + env.node());
         }
-        RaftStore rafts = new RaftStore(env, raft.withProcessors(1 + env.random().nextInt(16)));
+        RaftStore rafts =
+                new RaftStore(
+                        env, threads.apply(raft.withProcessors(1 + env.random().nextInt(16))));
         MemoryEngine unhooked = new MemoryEngine(storage);
         engines.put(env.node(), unhooked);
         StorageEngine engine = unhooked;
         BiConsumer<NodeId, String> hook = beforeEngineCall;
         if (hook != null) {
-            engine = hooked(engine, method -> hook.accept(env.node(), method));
+            engine = hooked(engine, (method, _) -> hook.accept(env.node(), method));
+        }
+        BiConsumer<NodeId, EngineBatch> observer = writeObserver;
+        if (observer != null) {
+            engine =
+                    hooked(
+                            engine,
+                            (method, arguments) -> {
+                                if (method.equals("write")) {
+                                    observer.accept(env.node(), (EngineBatch) arguments[0]);
+                                }
+                            });
         }
         RegionStore store =
                 new RegionStore(env, rafts, engine, oracle, options, faults, ListRows::new);

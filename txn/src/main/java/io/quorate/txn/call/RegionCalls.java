@@ -19,6 +19,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCaller;
+import io.quorate.region.internal.RegionTask;
 import io.quorate.tso.internal.MajorityHint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +67,11 @@ public final class RegionCalls {
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> call) {
         Check.that(timeoutNanos > 0, "a request gets some time");
         return caller.call(key, timeoutNanos, call);
+    }
+
+    /// Runs tasks on several regions at once, with one first call to each node. See [RegionCaller#callAll].
+    public <T> List<T> callAll(String name, List<? extends RegionTask<T>> tasks) {
+        return caller.callAll(env, name, Fanout.WIDTH, TIMEOUT_NANOS, tasks);
     }
 
     /// See [RegionCaller#isLedHere].
@@ -206,6 +213,67 @@ public final class RegionCalls {
             }
         }
         return first;
+    }
+
+    /// As [#deliver], but to all regions at once, and with one call to each node.
+    public Delivery deliverAtOnce(
+            String name,
+            List<ByteSlice> keys,
+            long timeoutNanos,
+            BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
+        List<Parcel> parcels = new ArrayList<>();
+        batches(keys).forEach(batch -> parcels.add(new Parcel(batch, timeoutNanos, request)));
+        return callAll(name, parcels).stream()
+                .filter(each -> !(each instanceof Delivery.Done))
+                .findFirst()
+                .orElse(new Delivery.Done());
+    }
+
+    /// The keys of one region in [#deliverAtOnce].
+    private final class Parcel implements RegionTask<Delivery> {
+        /// A commit's log entry has the values too, if they are short.
+        private static final int BYTES_PER_KEY = 64;
+
+        private final List<ByteSlice> keys;
+        private final long deadlineNanos;
+        private final BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request;
+
+        Parcel(
+                List<ByteSlice> keys,
+                long timeoutNanos,
+                BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
+            this.keys = keys;
+            this.deadlineNanos = env.clock().nanos() + timeoutNanos;
+            this.request = request;
+        }
+
+        @Override
+        public ByteSlice key() {
+            return keys.getFirst();
+        }
+
+        @Override
+        public long bytes() {
+            long bytes = 0;
+            for (ByteSlice key : keys) {
+                bytes += key.length() + BYTES_PER_KEY;
+            }
+            return bytes;
+        }
+
+        @Override
+        public RegionCall call(RegionHeader header) {
+            return RegionCall.of(request.apply(header, keys));
+        }
+
+        @Override
+        public Delivery run(Supplier<SendResult> first) {
+            if (first.get() instanceof SendResult.Answered(Answer answer)) {
+                KeyError error = as(RegionReply.Done.class, answer).error();
+                return error == null ? new Delivery.Done() : new Delivery.Refused(error);
+            }
+            return deliver(keys, deadlineNanos - env.clock().nanos(), request);
+        }
     }
 
     /// The error for a region that does not answer, or was not waited for. The key goes to the log only: the client may

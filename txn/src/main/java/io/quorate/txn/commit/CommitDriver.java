@@ -13,9 +13,12 @@ import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.RegionCall;
+import io.quorate.region.internal.RegionTask;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.call.Backoff;
@@ -30,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -183,6 +187,11 @@ final class CommitDriver {
         }
     }
 
+    /// Whether its batches are sent one by one. Otherwise those for the regions of one node share a call.
+    boolean isPaged() {
+        return isLarge || !plan.batchLimit().equals(BatchLimit.USUAL);
+    }
+
     /// After a commit: whether some keys may still have locks.
     boolean hasKeysToCommit() {
         return !isOnePhase && committed.size() < plan.mutations().size();
@@ -259,19 +268,18 @@ final class CommitDriver {
     private void prewrite() {
         mayHavePrewritten = true;
         keepAlive.watch(plan.age(), plan.primary());
-        List<Supplier<PrewriteResult>> work = new ArrayList<>();
-        open.forEach(batch ->
-                work.add(() ->
-                        hasPrimary(batch)
-                                ? prewriteBatch(batch)
-                                : forSecondaries(() -> prewriteBatch(batch))));
         rounds++;
-        List<PrewriteResult> results;
+        List<PrewriteResult> results = null;
         try {
-            results = Parallel.all(env, "prewrite", plan.batchLimit().parallel(), work);
+            results =
+                    isPaged()
+                            ? prewritePages()
+                            : calls.callAll("prewrite", open.stream().map(Batch::new).toList());
         } finally {
             if (machine.protocol() == CommitProtocol.ASYNC) {
-                machine.mayBePrewritten(maybeLocked.size() == plan.keys().size());
+                // After an exception, a call may have run whose result nobody has noted.
+                machine.mayBePrewritten(
+                        results == null || maybeLocked.size() == plan.keys().size());
             }
         }
         Timestamp minCommit = Timestamp.ZERO;
@@ -311,27 +319,74 @@ final class CommitDriver {
                 && batch.getLast().key().compareTo(plan.primary()) >= 0;
     }
 
-    private PrewriteResult prewriteBatch(List<Mutation> view) {
+    private List<PrewriteResult> prewritePages() {
+        List<Supplier<PrewriteResult>> work = new ArrayList<>();
+        open.forEach(batch ->
+                work.add(() ->
+                        hasPrimary(batch)
+                                ? prewritePage(batch)
+                                : forSecondaries(() -> prewritePage(batch))));
+        return Parallel.all(env, "prewrite", plan.batchLimit().parallel(), work);
+    }
+
+    private PrewriteResult prewritePage(List<Mutation> view) {
         if (prewriter.isGivenUp()) {
             return new PrewriteResult.GivenUp();
         }
-        List<Mutation> batch = List.copyOf(view);
-        PrewriteResult result = send(batch);
-        for (int i = 1; i < UNANSWERED_MAX && result instanceof PrewriteResult.Unanswered; i++) {
-            result = send(batch);
-        }
-        if (result instanceof PrewriteResult.Refused) {
-            prewriter.giveUp();
-        }
-        return result;
+        Batch batch = new Batch(view);
+        return batch.run(() -> calls.call(batch.key(), RegionCalls.TIMEOUT_NANOS, batch::call));
     }
 
-    private PrewriteResult send(List<Mutation> batch) {
-        PrewriteResult result = prewriter.prewrite(batch, false, machine.protocol());
-        if (machine.protocol() == CommitProtocol.ASYNC && mayLock(result)) {
-            batch.forEach(mutation -> maybeLocked.add(mutation.key()));
+    /// The prewrite of some mutations of one region.
+    private final class Batch implements RegionTask<PrewriteResult> {
+        private final List<Mutation> mutations;
+        private final CommitProtocol protocol = machine.protocol();
+        private final Function<RegionHeader, RegionCall> firstTry;
+
+        Batch(List<Mutation> view) {
+            mutations = List.copyOf(view);
+            firstTry = prewriter.request(mutations, false, protocol, 0);
         }
-        return result;
+
+        @Override
+        public ByteSlice key() {
+            return mutations.getFirst().key();
+        }
+
+        @Override
+        public long bytes() {
+            long bytes = 0;
+            for (Mutation mutation : mutations) {
+                bytes += bytesOf(mutation);
+            }
+            return bytes;
+        }
+
+        @Override
+        public RegionCall call(RegionHeader header) {
+            return firstTry.apply(header);
+        }
+
+        @Override
+        public PrewriteResult run(Supplier<SendResult> first) {
+            PrewriteResult result = noted(prewriter.prewrite(mutations, false, protocol, first));
+            for (int i = 1;
+                    i < UNANSWERED_MAX && result instanceof PrewriteResult.Unanswered;
+                    i++) {
+                result = noted(prewriter.prewrite(mutations, false, protocol));
+            }
+            if (result instanceof PrewriteResult.Refused) {
+                prewriter.giveUp();
+            }
+            return result;
+        }
+
+        private PrewriteResult noted(PrewriteResult result) {
+            if (protocol == CommitProtocol.ASYNC && mayLock(result)) {
+                mutations.forEach(mutation -> maybeLocked.add(mutation.key()));
+            }
+            return result;
+        }
     }
 
     /// Whether a prewrite with that result left locks, or may yet do so.

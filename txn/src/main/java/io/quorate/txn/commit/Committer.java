@@ -15,7 +15,6 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.call.BatchLimit;
-import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.RegionCalls.Delivery;
 import io.quorate.txn.lock.DetectorNode;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,9 +167,9 @@ public final class Committer {
                         "give-back-locks",
                         () ->
                                 deliver(
-                                        pagesOf(keys),
+                                        "give-back-locks",
+                                        keys,
                                         Set.of(),
-                                        BatchLimit.USUAL,
                                         (header, batch) ->
                                                 new RegionRequest.PessimisticRollback(
                                                         header, batch, start, Timestamp.MAX)))
@@ -191,9 +189,9 @@ public final class Committer {
                                             new RegionRequest.Rollback(header, batch, start, true));
                     if (decided instanceof Delivery.Done) {
                         return deliver(
-                                pagesOf(keys),
+                                "roll-back",
+                                keys,
                                 Set.of(primary),
-                                BatchLimit.USUAL,
                                 (header, batch) ->
                                         new RegionRequest.Rollback(header, batch, start, false));
                     }
@@ -204,7 +202,7 @@ public final class Committer {
     private void commitRest(CommitPlan plan, CommitDriver driver, Timestamp commit) {
         BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request =
                 (header, batch) -> new RegionRequest.Commit(header, batch, plan.start(), commit);
-        if (driver.protocol() != CommitProtocol.ASYNC) {
+        if (driver.protocol() != CommitProtocol.ASYNC && driver.isPaged()) {
             // A file that removes locks would have to flush those that a shorter batch has put into
             // a memtable.
             List<List<ByteSlice>> pages = driver.commitPages();
@@ -219,20 +217,33 @@ public final class Committer {
                                             request)));
             return;
         }
-        // No key is committed yet, and others may be waiting at each: all regions at once.
-        resolver.committed(plan.start(), commit);
+        if (driver.protocol() == CommitProtocol.ASYNC) {
+            resolver.committed(plan.start(), commit);
+        }
         inBackground(
                 "commit-rest",
-                () -> {
-                    List<Supplier<Delivery>> work = new ArrayList<>();
-                    calls.batches(plan.keys())
-                            .forEach(batch ->
-                                    work.add(() -> calls.deliver(batch, CLEAN_UP_NANOS, request)));
-                    return Fanout.all(env, "commit-rest", work).stream()
-                            .filter(each -> !(each instanceof Delivery.Done))
-                            .findFirst()
-                            .orElse(new Delivery.Done());
-                });
+                () -> deliverAtOnce("commit-rest", plan.keys(), driver.committed(), request));
+    }
+
+    /// Sends a request for all keys but those that are done: to all regions at once, unless the keys are many.
+    private Delivery deliver(
+            String name,
+            List<ByteSlice> keys,
+            Set<ByteSlice> done,
+            BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
+        return keys.size() <= BatchLimit.USUAL.keys()
+                ? deliverAtOnce(name, keys, done, request)
+                : deliver(pagesOf(keys), done, BatchLimit.USUAL, request);
+    }
+
+    private Delivery deliverAtOnce(
+            String name,
+            List<ByteSlice> keys,
+            Set<ByteSlice> done,
+            BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
+        List<ByteSlice> rest =
+                done.isEmpty() ? keys : keys.stream().filter(key -> !done.contains(key)).toList();
+        return calls.deliverAtOnce(name, rest, CLEAN_UP_NANOS, request);
     }
 
     private static List<List<ByteSlice>> pagesOf(List<ByteSlice> keys) {

@@ -8,6 +8,7 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
@@ -24,6 +25,8 @@ import io.quorate.txn.lock.LockWait;
 import io.quorate.txn.lock.Resolution;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Prewrites the mutations of one region: resolves or waits for the locks in the way, and tries again.
@@ -75,7 +78,23 @@ final class Prewriter {
 
     /// Prewrites, as long as it takes to get past others' locks.
     PrewriteResult prewrite(List<Mutation> mutations, boolean onePhase, CommitProtocol protocol) {
+        return givenUp
+                ? new PrewriteResult.GivenUp()
+                : prewrite(
+                        mutations,
+                        onePhase,
+                        protocol,
+                        () -> send(mutations, onePhase, protocol, 0));
+    }
 
+    /// As above, after a first try that the caller has arranged.
+    ///
+    /// @param first gives the result of a [#request] that does not wait
+    PrewriteResult prewrite(
+            List<Mutation> mutations,
+            boolean onePhase,
+            CommitProtocol protocol,
+            Supplier<SendResult> first) {
         try (LockWait wait =
                 new LockWait(
                         calls.env(),
@@ -85,21 +104,31 @@ final class Prewriter {
                         !onePhase || plan.locked(),
                         plan.optimistic())) {
             Waiting waiting = new Waiting(wait);
-            while (!givenUp) {
-                PrewriteResult result = tryOnce(mutations, onePhase, protocol, waiting);
-                if (result != null) {
-                    return result;
-                }
+            PrewriteResult result = judge(first.get(), mutations, waiting);
+            while (result == null && !givenUp) {
+                result =
+                        judge(
+                                send(mutations, onePhase, protocol, waiting.takeMillis()),
+                                mutations,
+                                waiting);
             }
-            return new PrewriteResult.GivenUp();
+            return result == null ? new PrewriteResult.GivenUp() : result;
         } catch (QuorateException error) {
             return new PrewriteResult.Refused(new AbortReason.Failed(error));
         }
     }
 
-    /// Null where it has to be tried again.
-    private @Nullable PrewriteResult tryOnce(
-            List<Mutation> mutations, boolean onePhase, CommitProtocol protocol, Waiting waiting) {
+    private SendResult send(
+            List<Mutation> mutations, boolean onePhase, CommitProtocol protocol, long waitMillis) {
+        return calls.call(
+                mutations.getFirst().key(),
+                RegionCalls.TIMEOUT_NANOS + waitMillis * NANOS_PER_MILLI,
+                request(mutations, onePhase, protocol, waitMillis));
+    }
+
+    /// One try, which is the same for whatever region it is sent to.
+    Function<RegionHeader, RegionCall> request(
+            List<Mutation> mutations, boolean onePhase, CommitProtocol protocol, long waitMillis) {
         boolean listsSecondaries =
                 protocol == CommitProtocol.ASYNC
                         && mutations.stream().anyMatch(each -> each.key().equals(plan.primary()));
@@ -109,27 +138,27 @@ final class Prewriter {
                         : List.of();
         boolean drawsTimestamp = plan.regionDraws() && (onePhase || listsSecondaries);
         Timestamp maxCommit = plan.limit().latest();
-        long waitMillis = waiting.takeMillis();
         List<Mutation> withFloors = mutations.stream().map(this::withFloor).toList();
-        SendResult sent =
-                calls.call(
-                        mutations.getFirst().key(),
-                        RegionCalls.TIMEOUT_NANOS + waitMillis * NANOS_PER_MILLI,
-                        header ->
-                                RegionCall.prewrite(
-                                        new RegionRequest.Prewrite(
-                                                header,
-                                                withFloors,
-                                                plan.primary(),
-                                                plan.start(),
-                                                plan.forUpdate(),
-                                                plan.age().millis() + KeepAlive.FIRST_TTL_MILLIS,
-                                                onePhase,
-                                                maxCommit,
-                                                protocol,
-                                                secondaries,
-                                                waitMillis),
-                                        drawsTimestamp));
+        return header ->
+                RegionCall.prewrite(
+                        new RegionRequest.Prewrite(
+                                header,
+                                withFloors,
+                                plan.primary(),
+                                plan.start(),
+                                plan.forUpdate(),
+                                plan.age().millis() + KeepAlive.FIRST_TTL_MILLIS,
+                                onePhase,
+                                maxCommit,
+                                protocol,
+                                secondaries,
+                                waitMillis),
+                        drawsTimestamp);
+    }
+
+    /// Null where it has to be tried again.
+    private @Nullable PrewriteResult judge(
+            SendResult sent, List<Mutation> mutations, Waiting waiting) {
         return switch (sent) {
             case SendResult.Answered(Answer answer) ->
                     judge(RegionCalls.as(RegionReply.Prewritten.class, answer), mutations, waiting);

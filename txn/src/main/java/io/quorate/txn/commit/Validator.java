@@ -6,11 +6,13 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.RegionCall;
+import io.quorate.region.internal.RegionTask;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.Backoff;
-import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.internal.AgeLimit;
 import io.quorate.txn.lock.LockResolver;
@@ -46,19 +48,22 @@ record Validator(
         for (KeyRange span : reads) {
             calls.regionsOf(span).forEach(region -> parts.add(region.range().intersect(span)));
         }
-        List<Supplier<Optional<AbortReason>>> work = new ArrayList<>();
-        for (List<KeyRange> batch :
-                calls.batches(parts, KeyRange::start, span -> 2 * span.start().length())) {
-            work.add(() -> Optional.ofNullable(new Batch(batch, commit).run()));
+        List<Batch> batches = new ArrayList<>();
+        for (List<KeyRange> spans : calls.batches(parts, KeyRange::start, Validator::bytesOf)) {
+            batches.add(new Batch(spans, commit));
         }
-        return Fanout.all(calls.env(), "validate", work).stream()
+        return calls.callAll("validate", batches).stream()
                 .flatMap(Optional::stream)
                 .findFirst()
                 .orElse(null);
     }
 
+    private static int bytesOf(KeyRange span) {
+        return 2 * span.start().length();
+    }
+
     /// Spans that lay in one region when they were grouped.
-    private final class Batch {
+    private final class Batch implements RegionTask<Optional<AbortReason>> {
         private final Deque<KeyRange> open;
         private final Timestamp commit;
         private final List<Timestamp> passedOver = new ArrayList<>();
@@ -71,29 +76,52 @@ record Validator(
             this.commit = commit;
         }
 
-        @Nullable AbortReason run() {
-            AbortReason refusal = null;
+        @Override
+        public ByteSlice key() {
+            return open.getFirst().start();
+        }
+
+        @Override
+        public long bytes() {
+            return open.stream().mapToLong(Validator::bytesOf).sum();
+        }
+
+        @Override
+        public RegionCall call(RegionHeader header) {
+            return RegionCall.of(
+                    new RegionRequest.Validate(
+                            header,
+                            List.copyOf(open),
+                            start,
+                            snapshot,
+                            commit,
+                            List.copyOf(passedOver)));
+        }
+
+        @Override
+        public boolean endsWith(RegionReply.Answer answer) {
+            return answer instanceof RegionReply.Validated done
+                    && done.error() == null
+                    && done.resumeAt() == null;
+        }
+
+        @Override
+        public Optional<AbortReason> run(Supplier<SendResult> first) {
+            AbortReason refusal = judge(first.get());
             while (refusal == null && !open.isEmpty()) {
-                List<KeyRange> spans = List.copyOf(open);
-                List<Timestamp> resolved = List.copyOf(passedOver);
-                SendResult sent =
-                        calls.send(
-                                spans.getFirst().start(),
-                                RegionCalls.TIMEOUT_NANOS,
-                                header ->
-                                        new RegionRequest.Validate(
-                                                header, spans, start, snapshot, commit, resolved));
-                refusal =
-                        switch (sent) {
-                            case SendResult.Answered(RegionReply.Answer answer) ->
-                                    judge(RegionCalls.as(RegionReply.Validated.class, answer));
-                            case SendResult.Regroup() -> pause("the region was split");
-                            case SendResult.Unavailable(String why) ->
-                                    new AbortReason.Unreachable(why);
-                            case SendResult.Unknown(String why) -> pause(why);
-                        };
+                refusal = judge(calls.call(key(), RegionCalls.TIMEOUT_NANOS, this::call));
             }
-            return refusal;
+            return Optional.ofNullable(refusal);
+        }
+
+        private @Nullable AbortReason judge(SendResult sent) {
+            return switch (sent) {
+                case SendResult.Answered(RegionReply.Answer answer) ->
+                        judge(RegionCalls.as(RegionReply.Validated.class, answer));
+                case SendResult.Regroup() -> pause("the region was split");
+                case SendResult.Unavailable(String why) -> new AbortReason.Unreachable(why);
+                case SendResult.Unknown(String why) -> pause(why);
+            };
         }
 
         private @Nullable AbortReason judge(RegionReply.Validated answer) {

@@ -97,6 +97,19 @@ public final class Latches {
         }
     }
 
+    /// The latches of all the keys, if nobody holds any of them; else null.
+    public @Nullable Holding tryAcquire(List<ByteSlice> keys) {
+        lock.lock();
+        try {
+            if (!holders.isEmpty() && keys.stream().anyMatch(holders::containsKey)) {
+                return null;
+            }
+            return enqueue(keys);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// A place in the queues of all the keys, to be awaited or released.
     public Holding enqueue(List<ByteSlice> keys) {
         Holding holding = new Holding(keys.size());

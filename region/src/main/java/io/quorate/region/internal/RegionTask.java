@@ -1,0 +1,30 @@
+package io.quorate.region.internal;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionHeader;
+import io.quorate.region.api.RegionReply;
+import java.util.function.Supplier;
+
+/// Work on one region, whose first call may travel with those of other tasks; see [RegionCaller#callAll].
+public interface RegionTask<T> {
+    /// A key of the region.
+    ByteSlice key();
+
+    /// About the size of the first call. Its reply must be small.
+    long bytes();
+
+    /// The first call. It must not wait for locks.
+    RegionCall call(RegionHeader header);
+
+    /// Does the task, with any further calls that it takes.
+    ///
+    /// @param first gives the result of the first call, as [RegionCaller#call] does. It must be asked, once: the call may have
+    ///     run already
+    T run(Supplier<SendResult> first);
+
+    /// Whether [#run] returns without waiting after this answer, and so needs no thread of its own.
+    default boolean endsWith(RegionReply.Answer answer) {
+        return answer.error() == null;
+    }
+}

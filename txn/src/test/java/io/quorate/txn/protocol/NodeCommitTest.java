@@ -1,0 +1,284 @@
+package io.quorate.txn.protocol;
+
+import static io.quorate.txn.protocol.OneLeader.FOLLOWER;
+import static io.quorate.txn.protocol.OneLeader.LEADER;
+import static io.quorate.txn.protocol.OneLeader.REGIONS;
+import static io.quorate.txn.protocol.OneLeader.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.testing.RegionCluster;
+import io.quorate.sim.SimRandom;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.protocol.OneLeader.Written;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Commits over several regions that one node leads: what they cost, and that each region still answers for itself.
+class NodeCommitTest {
+    private static final String BATCH = "region-batch";
+    private static final String SINGLE = "region";
+    private static final String FSYNCS = "quorate_raftstore_fsyncs_total";
+    private static final String PROPOSALS = "quorate_raftstore_proposals_total";
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, false", "1, 8, true", "4, 1, true", "4, 8, false"})
+    void aCommitTakesOneCallOneLogWriteAndOneBatchPerApplier(
+            int loops, int appliers, boolean isRemote) {
+        try (OneLeader cluster = new OneLeader(1, loops, appliers, isRemote)) {
+            for (int regions : new int[] {1, 4, 10}) {
+                for (int i = 0; i < 3; i++) {
+                    String row = regions + "-" + i;
+                    cluster.run(() -> countCommit(cluster, regions, row, loops, isRemote));
+                }
+            }
+        }
+    }
+
+    private static void countCommit(
+            OneLeader cluster, int regions, String row, int loops, boolean isRemote) {
+        Transaction transaction = cluster.writing(regions, row, "1");
+        cluster.calls.clear();
+        cluster.writes.clear();
+        long fsyncs = cluster.metric(LEADER, FSYNCS);
+        transaction.commit(Timestamp.MAX);
+        assertThat(cluster.metric(LEADER, FSYNCS) - fsyncs).isEqualTo(1);
+
+        List<Written> batches = cluster.writesOf(LEADER);
+        assertThat(batches).map(Written::step).isNotEmpty().doesNotHaveDuplicates();
+        if (loops == 1) {
+            // All entries reach an applier in one round.
+            assertThat(batches).map(Written::applier).doesNotHaveDuplicates();
+        }
+
+        cluster.sleep(15);
+        assertThat(cluster.metric(LEADER, FSYNCS) - fsyncs).isEqualTo(regions == 1 ? 1 : 2);
+        assertThat(cluster.calls)
+                .isEqualTo(
+                        !isRemote
+                                ? List.of()
+                                : regions == 1 ? List.of(SINGLE) : List.of(BATCH, BATCH));
+    }
+
+    @Test
+    void inAStreamOfCommitsLockRemovalsCostNoWriteAndFollowersStoreFewLocks() {
+        try (OneLeader cluster = new OneLeader(2, 1, 1, false)) {
+            int commits = 50;
+            cluster.writes.clear();
+            long fsyncs = cluster.metric(LEADER, FSYNCS);
+            cluster.run(() -> {
+                for (int i = 0; i < commits; i++) {
+                    cluster.put(REGIONS, "row" + i, "1");
+                }
+            });
+            assertThat(cluster.metric(LEADER, FSYNCS) - fsyncs).isEqualTo(commits);
+            assertThat(cluster.writesOf(LEADER)).hasSize(commits);
+            cluster.stores.awaitSameEverywhere();
+            assertThat(lockWrites(cluster, FOLLOWER)).isLessThan(lockWrites(cluster, LEADER) / 4);
+        }
+    }
+
+    private static long lockWrites(OneLeader cluster, NodeId node) {
+        return cluster.writesOf(node).stream()
+                .flatMap(each -> each.batch().writes().stream())
+                .filter(write -> write.family() == Family.LOCK)
+                .count();
+    }
+
+    @Test
+    void validationsAndRollbacksTakeOneCallToo() {
+        try (OneLeader cluster = new OneLeader(3, 2, 2, true)) {
+            cluster.run(() -> {
+                Transaction valid = readingAndWriting(cluster, "first");
+                cluster.calls.clear();
+                valid.commit(Timestamp.MAX);
+                cluster.sleep(15);
+                // Prewrites, validation, the primary's commit, the other commits.
+                assertThat(cluster.calls).containsExactly(BATCH, BATCH, SINGLE, BATCH);
+
+                Transaction stale = readingAndWriting(cluster, "second");
+                cluster.put(1, "warm", "changed");
+                cluster.calls.clear();
+                assertThatThrownBy(() -> stale.commit(Timestamp.MAX))
+                        .isInstanceOf(QuorateException.class);
+                cluster.sleep(15);
+                assertThat(cluster.calls).containsExactly(BATCH, BATCH, SINGLE, BATCH);
+                assertThat(cluster.read("second")).containsOnly("-");
+            });
+        }
+    }
+
+    private static Transaction readingAndWriting(OneLeader cluster, String row) {
+        return cluster.begin(
+                ProtocolWorld.SERIALIZABLE,
+                transaction -> {
+                    for (int region = 0; region < REGIONS; region++) {
+                        transaction.get(key(region, "warm"));
+                        transaction.put(key(region, row), ByteSlice.utf8("1"));
+                    }
+                });
+    }
+
+    @Test
+    void onlyTheRegionsWithStaleRoutesAreAskedAgain() {
+        try (OneLeader cluster = new OneLeader(4, 2, 2, true)) {
+            cluster.world.run(
+                    cluster.stores.node(LEADER).env(),
+                    () -> cluster.moveLeader(cluster.stores.node(LEADER).router(), 3, FOLLOWER));
+            cluster.run(() -> {
+                Transaction transaction = cluster.writing(REGIONS, "row", "1");
+                cluster.calls.clear();
+                transaction.commit(Timestamp.MAX);
+                assertThat(cluster.calls).startsWith(BATCH, SINGLE);
+                cluster.sleep(15);
+                assertThat(cluster.calls).containsExactlyInAnyOrder(BATCH, SINGLE, BATCH, SINGLE);
+                assertThat(cluster.read("row")).containsOnly("1");
+            });
+        }
+    }
+
+    @Test
+    void aRegionThatWaitsForALockDelaysNoOther() {
+        try (OneLeader cluster = new OneLeader(5, 2, 2, true)) {
+            cluster.run(() -> {
+                Transaction holder =
+                        cluster.begin(
+                                ProtocolWorld.SNAPSHOT,
+                                transaction ->
+                                        transaction.lock(List.of(key(4, "warm")), WaitPolicy.WAIT));
+                long proposals = cluster.metric(LEADER, PROPOSALS);
+                Promise<Boolean> committed =
+                        start(cluster, () -> cluster.put(REGIONS, "warm", "1"));
+                cluster.sleep(5);
+                assertThat(cluster.metric(LEADER, PROPOSALS) - proposals).isEqualTo(REGIONS - 1);
+                assertThat(committed.isDone()).isFalse();
+                holder.rollback();
+                assertThat(committed.await()).isTrue();
+                assertThat(cluster.read("warm")).containsOnly("1");
+            });
+        }
+    }
+
+    /// The deferred commit of the first transaction holds the latch.
+    @Test
+    void aRegionThatWaitsForALatchDelaysNoOther() {
+        try (OneLeader cluster = new OneLeader(6, 1, 1, false)) {
+            cluster.run(() -> {
+                cluster.put(2, "row", "1");
+                cluster.sleep(1);
+                cluster.writes.clear();
+                cluster.put(REGIONS, "row", "2");
+                assertThat(cluster.writesOf(LEADER).getFirst().batch().writes())
+                        .anyMatch(write -> write.key().equals(key(REGIONS - 1, "row")));
+                assertThat(cluster.read("row")).containsOnly("2");
+            });
+        }
+    }
+
+    @Test
+    void beforeItsClusterVersionEachRegionGetsItsOwnCall() {
+        try (OneLeader cluster = new OneLeader(7, 1, 1, true)) {
+            cluster.clusterVersion = 3;
+            cluster.calls.clear();
+            cluster.run(() -> {
+                cluster.put(4, "row", "1");
+                cluster.sleep(15);
+            });
+            assertThat(cluster.calls).isEqualTo(Collections.nCopies(8, SINGLE));
+        }
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("quorate.full") ? 40 : 2);
+    }
+
+    /// Several clients write the same rows of all regions, while single regions split or change leaders and stores lose power.
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void commitsStayAtomicAndDurable(long seed) {
+        try (OneLeader cluster =
+                new OneLeader(seed, 1 + (int) seed % 4, 1 + (int) seed % 3, true)) {
+            SimRandom random = cluster.world.random("faults");
+            Map<String, String> acknowledged = new TreeMap<>();
+            for (int round = 0; round < 6; round++) {
+                List<Promise<Boolean>> work = new ArrayList<>();
+                for (int client = 0; client < 3; client++) {
+                    String name = round + "." + client;
+                    work.add(start(cluster, () -> write(cluster, name, acknowledged)));
+                }
+                cluster.world.runFor(Duration.ofNanos(random.nextInt(8_000_000)));
+                NodeId node = RegionCluster.NODES.get(random.nextInt(3));
+                int region = random.nextInt(REGIONS);
+                ByteSlice middle = key(region, "m" + round);
+                switch (random.nextInt(3)) {
+                    case 0 -> work.add(start(cluster, () -> cluster.split(middle)));
+                    case 1 ->
+                            work.add(
+                                    start(
+                                            cluster,
+                                            () ->
+                                                    cluster.moveLeader(
+                                                            cluster.router, region, node)));
+                    default -> {
+                        cluster.stores.losePower(node);
+                        cluster.stores.restart(node);
+                    }
+                }
+                cluster.run(() -> work.forEach(Promise::await));
+                cluster.run(() -> assertThat(cluster.read("hot").stream().distinct()).hasSize(1));
+            }
+            assertThat(acknowledged).isNotEmpty();
+            RegionCluster.NODES.forEach(cluster.stores::losePower);
+            RegionCluster.NODES.forEach(cluster.stores::restart);
+            cluster.run(() ->
+                    acknowledged.forEach(
+                            (row, value) -> assertThat(cluster.read(row)).containsOnly(value)));
+            cluster.stores.awaitSameEverywhere();
+        }
+    }
+
+    private static void write(OneLeader cluster, String name, Map<String, String> acknowledged) {
+        for (int i = 0; i < 3; i++) {
+            String value = name + "." + i;
+            String row = i == 1 ? "hot" : "row" + value;
+            cluster.put(REGIONS, row, value);
+            if (i != 1) {
+                acknowledged.put(row, value);
+            }
+        }
+    }
+
+    /// Runs work on the gateway. The promise is false if it ended with an error.
+    private static Promise<Boolean> start(OneLeader cluster, Runnable work) {
+        Promise<Boolean> succeeded = new Promise<>();
+        cluster.env
+                .tasks()
+                .start(
+                        "client",
+                        () -> {
+                            try {
+                                work.run();
+                                succeeded.complete(true);
+                            } catch (QuorateException error) {
+                                succeeded.complete(false);
+                            }
+                        });
+        return succeeded;
+    }
+}

@@ -1,0 +1,194 @@
+package io.quorate.txn.protocol;
+
+import static io.quorate.txn.protocol.ProtocolWorld.MILLI;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network;
+import io.quorate.common.env.NodeId;
+import io.quorate.region.RegionRouter;
+import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionId;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.testing.RegionCluster;
+import io.quorate.sim.SimMachine;
+import io.quorate.sim.SimWorld;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.Transactions;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.TxnFaults;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Three stores with ten regions, all led by the first store, and a gateway whose calls are recorded.
+final class OneLeader implements AutoCloseable {
+    static final int REGIONS = 10;
+    static final NodeId LEADER = new NodeId(1);
+    static final NodeId FOLLOWER = new NodeId(2);
+
+    final RegionCluster stores;
+    final SimWorld world;
+    final Env env;
+    final RegionRouter router;
+    final Transactions transactions;
+
+    /// The services of the gateway's calls to regions on other nodes.
+    final List<String> calls = new ArrayList<>();
+
+    final List<Written> writes = new ArrayList<>();
+    int clusterVersion = VersionRange.SUPPORTED.newest();
+    private long nextRegion = 100;
+
+    /// @param step of the simulation, in which one thread runs until it waits
+    record Written(NodeId node, Thread applier, long step, EngineBatch batch) {}
+
+    OneLeader(long seed, int loops, int appliers, boolean isGatewayRemote) {
+        stores = new RegionCluster(seed).withLoops(loops, appliers);
+        world = stores.world();
+        stores.observingWrites((node, batch) ->
+                writes.add(new Written(node, Thread.currentThread(), world.steps(), batch)));
+        stores.awaitLeader(key(0, ""));
+        if (isGatewayRemote) {
+            SimMachine machine = world.machine(new NodeId(10));
+            machine.start();
+            env = recording(machine.env());
+            router = new RegionRouter(env, null, () -> RegionCluster.NODES);
+        } else {
+            env = stores.node(LEADER).env();
+            router = stores.node(LEADER).router();
+        }
+        transactions = new Transactions(env, stores.oracle(), router, env::node, TxnFaults.NONE);
+        run(() -> {
+            moveLeader(router, 0, LEADER);
+            for (int region = 1; region < REGIONS; region++) {
+                split(key(region, ""));
+            }
+            for (int region = 1; region < REGIONS; region++) {
+                moveLeader(router, region, LEADER);
+            }
+        });
+        world.runFor(Duration.ofSeconds(4));
+        run(() -> put(REGIONS, "warm", "0"));
+        world.runFor(Duration.ofMillis(200));
+    }
+
+    static ByteSlice key(int region, String row) {
+        return ByteSlice.utf8((char) ('a' + region) + row);
+    }
+
+    /// Runs a scenario on the gateway.
+    void run(Runnable scenario) {
+        world.run(env, scenario);
+        assertThat(world.halts()).isEmpty();
+    }
+
+    void sleep(long millis) {
+        env.tasks().sleepNanos(millis * MILLI);
+    }
+
+    Transaction begin(TransactionOptions options, Consumer<Transaction> statement) {
+        Transaction transaction = transactions.begin(options);
+        transaction.beginStatement();
+        statement.accept(transaction);
+        transaction.endStatement();
+        return transaction;
+    }
+
+    /// A transaction that has written a row in each of the first regions, and holds no lock.
+    Transaction writing(int regions, String row, String value) {
+        return begin(
+                ProtocolWorld.AUTOCOMMIT,
+                transaction -> {
+                    for (int region = 0; region < regions; region++) {
+                        transaction.put(key(region, row), ByteSlice.utf8(value));
+                    }
+                });
+    }
+
+    void put(int regions, String row, String value) {
+        writing(regions, row, value).commit(Timestamp.MAX);
+    }
+
+    /// The values of a row in all regions; "-" where there is none.
+    List<String> read(String row) {
+        List<String> values = new ArrayList<>();
+        begin(
+                        ProtocolWorld.SNAPSHOT,
+                        transaction -> {
+                            for (int region = 0; region < REGIONS; region++) {
+                                ByteSlice value = transaction.get(key(region, row));
+                                values.add(value == null ? "-" : value.toUtf8());
+                            }
+                        })
+                .rollback();
+        return values;
+    }
+
+    void split(ByteSlice at) {
+        List<RegionId> ids = List.of(new RegionId(nextRegion++));
+        assertThat(
+                        router.send(
+                                at,
+                                10_000 * MILLI,
+                                header -> new RegionRequest.Split(header, List.of(at), ids)))
+                .isInstanceOf(SendResult.Answered.class);
+    }
+
+    void moveLeader(RegionRouter by, int region, NodeId target) {
+        while (!target.equals(stores.leaderOf(key(region, "")))) {
+            by.send(
+                    key(region, ""),
+                    10_000 * MILLI,
+                    header -> new RegionRequest.TransferLeader(header, target));
+            sleep(100);
+        }
+    }
+
+    long metric(NodeId node, String name) {
+        return stores.node(node).env().metrics().snapshot().getOrDefault(name, 0L);
+    }
+
+    List<Written> writesOf(NodeId node) {
+        return writes.stream().filter(each -> each.node().equals(node)).toList();
+    }
+
+    private Env recording(Env machine) {
+        Network network =
+                proxy(
+                        Network.class,
+                        (_, method, arguments) -> {
+                            if (method.getName().equals("call")
+                                    && arguments[1] instanceof Network.Service<?, ?> service
+                                    && service.name().matches("region(-batch)?")) {
+                                calls.add(service.name());
+                            }
+                            return method.invoke(machine.network(), arguments);
+                        });
+        return proxy(
+                Env.class,
+                (_, method, arguments) ->
+                        switch (method.getName()) {
+                            case "network" -> network;
+                            case "clusterVersion" -> clusterVersion;
+                            default -> method.invoke(machine, arguments);
+                        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    @Override
+    public void close() {
+        stores.close();
+    }
+}
