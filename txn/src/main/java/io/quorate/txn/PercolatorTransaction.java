@@ -423,6 +423,11 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public List<RowCursor> scanAllBackward(List<KeyRange> ranges, int rows) {
+        return reads.scanAllBackward(ranges, rows);
+    }
+
+    @Override
     public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
         return reads.scan(range, reverse, expectedRows);
     }

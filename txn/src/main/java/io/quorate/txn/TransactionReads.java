@@ -17,6 +17,7 @@ import io.quorate.txn.read.PrefetchedRows;
 import io.quorate.txn.read.ProgramBatches;
 import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.read.SnapshotCursor;
+import io.quorate.txn.read.SnapshotReader;
 import io.quorate.txn.read.SortedKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -134,6 +135,31 @@ final class TransactionReads {
             } else if (!reverse) {
                 waiting.get(i).beginWith(front);
             }
+        }
+        return cursors;
+    }
+
+    List<RowCursor> scanAllBackward(List<KeyRange> ranges, int rows) {
+        List<RowCursor> cursors = new ArrayList<>(ranges.size());
+        List<SnapshotCursor> waiting = new ArrayList<>(ranges.size());
+        List<KeyRange> unread = new ArrayList<>(ranges.size());
+        for (KeyRange range : ranges) {
+            SnapshotCursor cursor = scan(range, true, rows);
+            cursors.add(cursor);
+            if (cursor.hasRowsToFetch()) {
+                waiting.add(cursor);
+                unread.add(range);
+            }
+        }
+        List<SnapshotReader.Page> pages =
+                snapshots
+                        .reader()
+                        .lastPages(
+                                unread,
+                                rows,
+                                ValueBudget.stopping(Transaction.SCAN_EACH_BYTES_MAX));
+        for (int i = 0; i < pages.size(); i++) {
+            waiting.get(i).beginWith(pages.get(i));
         }
         return cursors;
     }

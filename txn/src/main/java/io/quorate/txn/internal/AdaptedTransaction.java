@@ -63,6 +63,11 @@ public class AdaptedTransaction extends ForwardingTransaction<Transaction>
     }
 
     @Override
+    public List<RowCursor> scanAllBackward(List<KeyRange> ranges, int rows) {
+        return scanAll(ranges, true, rows, rows);
+    }
+
+    @Override
     public void checkLocks() {}
 
     @Override

@@ -107,6 +107,10 @@ public interface InternalTransaction extends Transaction {
     List<RowCursor> scanAll(
             List<KeyRange> ranges, boolean reverse, int expectedRows, int frontRows);
 
+    /// A reverse [#scan] of each range. The last `rows` rows of all are fetched in parallel, as far as they fit into
+    /// [#SCAN_EACH_BYTES_MAX]. This takes a request for each range, and suits long ones.
+    List<RowCursor> scanAllBackward(List<KeyRange> ranges, int rows);
+
     ConstraintAccess constraints();
 
     /// Throws the error of the first key that the running statement has inserted and that its snapshot shows. Takes no lock.

@@ -182,6 +182,10 @@ public final class ProgramBatches implements ProgramCursor {
         List<KeyRange> divided = new ArrayList<>();
         int each = Math.max(1, PARTS / ranges.size());
         for (KeyRange range : ranges) {
+            if (each == 1) {
+                divided.addAll(reader.byRegion(range));
+                continue;
+            }
             ByteSlice last = lastKey(range);
             if (last != null) {
                 KeyDivision.divide(range, last, each)

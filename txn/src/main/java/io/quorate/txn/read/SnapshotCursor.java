@@ -75,6 +75,13 @@ public final class SnapshotCursor implements RowCursor {
         wantedRows = Math.max(0, wantedRows - rows.size());
     }
 
+    /// Before the first row: this is the snapshot's first page, in the cursor's direction.
+    public void beginWith(SnapshotReader.Page first) {
+        page = first.rows();
+        rest = first.rest();
+        wantedRows = Math.max(0, wantedRows - page.size());
+    }
+
     public boolean hasRowsToFetch() {
         return rest != null;
     }

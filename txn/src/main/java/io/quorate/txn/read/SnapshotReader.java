@@ -263,6 +263,30 @@ public final class SnapshotReader {
         return fronts;
     }
 
+    /// The last rows of each range, backwards: `rows`, or all that it has. Fewer once the budget has stopped.
+    public List<Page> lastPages(List<KeyRange> ranges, int rows, ValueBudget budget) {
+        List<Page> pages =
+                readParts(
+                        ranges,
+                        ranges.size(),
+                        KeyRange::start,
+                        range -> lastPage(range, rows, budget));
+        StatementMemory.need(budget.bytes());
+        return pages;
+    }
+
+    private Page lastPage(KeyRange range, int rows, ValueBudget budget) {
+        List<KeyValue> found = new ArrayList<>();
+        KeyRange rest = range;
+        while (rest != null && found.size() < rows && !budget.isStopped()) {
+            Page page = page(rest, true, rows - found.size());
+            page.rows().forEach(row -> budget.count(row.key().length() + row.value().length()));
+            found.addAll(page.rows());
+            rest = page.rest();
+        }
+        return new Page(found, rest);
+    }
+
     /// Up to `rowsMax` rows of each range. Empty if the budget stops.
     private List<List<KeyValue>> frontOfEach(
             List<KeyRange> ranges, int rowsMax, ValueBudget budget) {

@@ -32,7 +32,7 @@ enum IndexMethod {
         List<IndexEntry> entries(
                 TableRows rows, IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
             TermKeys keys = new TermKeys(rows.table(), index);
-            ByteSlice reference = Keys.withoutPrefix(rowKey);
+            ByteSlice reference = rows.referenceOf(rowKey);
             List<OperatorClass> classes = IndexTerms.classesOf(index);
             List<IndexEntry> entries = new ArrayList<>();
             for (int column = 0; column < classes.size(); column++) {
@@ -71,7 +71,7 @@ enum IndexMethod {
     abstract List<IndexEntry> entries(
             TableRows rows, IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey);
 
-    /// The key of an entry's row, without its prefix.
+    /// The [reference][TableRows#referenceOf] of an entry's row.
     abstract ByteSlice referenceOf(
             TableRows rows, IndexDescriptor index, ByteSlice key, ByteSlice value);
 }

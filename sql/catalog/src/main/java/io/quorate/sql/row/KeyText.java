@@ -20,7 +20,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Keys for people: `accounts/42` for a row, `accounts@accounts_name_idx/ann/…` for an index entry, and hexadecimal
-/// for what cannot be decoded.
+/// for what cannot be decoded. A hash bucket precedes the values: `events/#3/42`.
 public final class KeyText {
     private final Map<ByteSlice, Owner> byPrefix = new HashMap<>();
     private final SessionFormat format;
@@ -53,6 +53,15 @@ public final class KeyText {
         List<ColumnDescriptor> columns =
                 index.method().sortColumns(owner.table().columnsOf(index), index);
         ByteSlice rest = Keys.withoutPrefix(key);
+        if (index.hashBuckets() > 0 && !rest.isEmpty()) {
+            String bucket =
+                    valueOf(Buckets.TYPE, ColumnOrder.ASCENDING, rest, new ByteReader(rest));
+            if (bucket == null || key.length() < Buckets.PREFIX_BYTES) {
+                return text + "/" + hex(rest);
+            }
+            text.append("/#").append(bucket);
+            rest = Buckets.columnsOf(index, key);
+        }
         for (int i = 0; i < columns.size() && !rest.isEmpty(); i++) {
             ByteReader in = new ByteReader(rest);
             String value = valueOf(columns.get(i).type(), index.orders().get(i), rest, in);

@@ -20,6 +20,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of one table version in both forms. A row is an array of values in the order of
@@ -50,8 +51,14 @@ public final class TableRows {
 
     private final boolean hasMissing;
 
-    /// What the keys of the rows begin with.
+    /// What the keys of the rows begin with, before any bucket.
     private final ByteSlice rowPrefix;
+
+    /// How many parts of a row's key precede its columns: 1 for a bucket, or 0.
+    private final int bucketParts;
+
+    /// Where the columns of a row's key begin.
+    private final int keyColumnsOffset;
 
     public TableRows(TableDescriptor table) {
         this(table, null);
@@ -61,6 +68,8 @@ public final class TableRows {
     public TableRows(TableDescriptor table, @Nullable BitSet wantedPositions) {
         this.table = table;
         rowPrefix = Keys.indexPrefix(table, table.primary()).toSlice();
+        bucketParts = Buckets.typesOf(table.primary()).size();
+        keyColumnsOffset = Buckets.columnsOffset(table.primary());
         types = new SqlType[table.columns().size()];
         wanted = new boolean[types.length];
         primaryPositions = table.positionsOf(table.primary());
@@ -110,15 +119,19 @@ public final class TableRows {
         ColumnDescriptor column = table.columns().get(position);
         for (int i = 0; i < primaryPositions.length; i++) {
             if (primaryPositions[i] == position && KeyEncoding.isExact(column.type())) {
-                return new ColumnSource.Key(i, column.type());
+                return new ColumnSource.Key(bucketParts + i, column.type());
             }
         }
         return new ColumnSource.Stored(column.id(), column.type(), column.missing());
     }
 
-    /// The types of the key's first columns.
+    /// The types of the key's first parts. A bucket is one of them.
     public List<SqlType> keyTypes(int count) {
-        return Arrays.stream(primaryPositions).limit(count).mapToObj(this::typeAt).toList();
+        return Stream.concat(
+                        Buckets.typesOf(table.primary()).stream(),
+                        Arrays.stream(primaryPositions).mapToObj(this::typeAt))
+                .limit(count)
+                .toList();
     }
 
     /// An entry of an index other than the primary one.
@@ -138,10 +151,11 @@ public final class TableRows {
     /// The key of a row of a table with a primary key, whose columns are not null.
     public ByteSlice rowKey(@Nullable Object[] row) {
         Check.that(!table.hasHiddenRowId(), "a table with a primary key is keyed by its columns");
-        ByteWriter out = Keys.indexPrefix(table, table.primary());
+        ByteWriter out = Buckets.begin(table, table.primary());
         for (int position : primaryPositions) {
             KeyEncoding.encode(typeAt(position), row[position], out);
         }
+        Buckets.assign(table.primary(), out);
         return out.toSlice();
     }
 
@@ -149,17 +163,23 @@ public final class TableRows {
     /// in the order of insertion.
     public ByteSlice newHiddenKey(Timestamp start, int numberInTransaction) {
         Check.that(table.hasHiddenRowId(), "only tables without a primary key have hidden row ids");
-        ByteWriter out = Keys.indexPrefix(table, table.primary());
+        ByteWriter out = Buckets.begin(table, table.primary());
         out.putLong(start.value());
         out.putInt(numberInTransaction);
+        Buckets.assign(table.primary(), out);
         return out.toSlice();
     }
 
-    /// The key of a row of a table without a primary key that lay under another number before.
-    public ByteSlice movedKey(ByteSlice oldKey) {
-        ByteWriter out = Keys.indexPrefix(table, table.primary());
-        out.putRaw(Keys.withoutPrefix(oldKey));
-        return out.toSlice();
+    /// What index entries hold of a row's key: all but its prefix and bucket.
+    public ByteSlice referenceOf(ByteSlice rowKey) {
+        return rowKey.slice(keyColumnsOffset);
+    }
+
+    /// The key of the row that has this [reference][#referenceOf].
+    public ByteSlice rowKeyOf(ByteSlice reference) {
+        return bucketParts == 0
+                ? rowPrefix.concat(reference)
+                : Buckets.keyOf(table, table.primary(), reference);
     }
 
     public ByteSlice rowValue(@Nullable Object[] row) {
@@ -187,7 +207,7 @@ public final class TableRows {
     public @Nullable Object[] decodeInto(ByteSlice key, ByteSlice value, @Nullable Object[] row) {
         boolean[] seen = hasMissing ? new boolean[types.length] : null;
         if (keyColumnsRead > 0) {
-            decodeKeyInto(columnsOf(key), row, seen);
+            decodeKeyInto(readerAt(key, keyColumnsOffset), row, seen);
         }
         ByteReader in = new ByteReader(value);
         int version = in.getByte();
@@ -254,14 +274,15 @@ public final class TableRows {
     /// The entry of a row in an ordered index, which holds it.
     public IndexEntry entry(IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
         index.requireCurrent();
-        ByteWriter out = Keys.indexPrefix(table, index);
+        ByteWriter out = Buckets.begin(table, index);
         boolean hasNull = false;
         for (int i = 0; i < index.columnIds().size(); i++) {
             int position = positionById[index.columnIds().get(i)];
             hasNull |= row[position] == null;
             KeyParts.encode(typeAt(position), index.orders().get(i), row[position], out);
         }
-        ByteSlice reference = Keys.withoutPrefix(rowKey);
+        Buckets.assign(index, out);
+        ByteSlice reference = referenceOf(rowKey);
         boolean unique = index.unique() && (!hasNull || index.nullsNotDistinct());
         if (!unique) {
             out.putRaw(reference);
@@ -291,15 +312,14 @@ public final class TableRows {
 
     /// The key of the row that an index entry stands for.
     public ByteSlice rowKeyOf(IndexDescriptor index, ByteSlice entryKey, ByteSlice entryValue) {
-        return rowPrefix.concat(
-                IndexMethod.of(index).referenceOf(this, index, entryKey, entryValue));
+        return rowKeyOf(IndexMethod.of(index).referenceOf(this, index, entryKey, entryValue));
     }
 
     /// For an ordered index.
     ByteSlice referenceOf(IndexDescriptor index, ByteSlice entryKey, ByteSlice entryValue) {
         ByteSlice reference = readReference(index, new ByteReader(entryValue));
         if (reference.isEmpty()) {
-            ByteReader in = columnsOf(entryKey);
+            ByteReader in = readerAt(entryKey, Buckets.columnsOffset(index));
             for (int i = 0; i < index.columnIds().size(); i++) {
                 KeyParts.skip(typeOf(index, i), index.orders().get(i), entryKey, in);
             }
@@ -376,7 +396,7 @@ public final class TableRows {
     /// As [#decodeInto], for an entry.
     public @Nullable Object[] decodeEntryInto(
             IndexDescriptor index, ByteSlice key, ByteSlice value, @Nullable Object[] row) {
-        ByteReader inKey = columnsOf(key);
+        ByteReader inKey = readerAt(key, Buckets.columnsOffset(index));
         for (int i = 0; i < index.columnIds().size(); i++) {
             int position = positionById[index.columnIds().get(i)];
             if (wanted[position]) {
@@ -401,13 +421,17 @@ public final class TableRows {
         return row;
     }
 
-    /// The key prefix of an index whose first columns have these values.
+    /// The key prefix of an index whose first columns have these values. A hash-sharded index needs all of them.
     public ByteSlice prefix(IndexDescriptor index, @Nullable Object[] firstValues) {
         index.requireCurrent();
-        ByteWriter out = Keys.indexPrefix(table, index);
+        Check.that(
+                index.hashBuckets() == 0 || firstValues.length == index.columnIds().size(),
+                "a bucket depends on all columns");
+        ByteWriter out = Buckets.begin(table, index);
         for (int i = 0; i < firstValues.length; i++) {
             KeyParts.encode(typeOf(index, i), index.orders().get(i), firstValues[i], out);
         }
+        Buckets.assign(index, out);
         return out.toSlice();
     }
 
@@ -416,10 +440,9 @@ public final class TableRows {
         return typeAt(positionById[index.columnIds().get(column)]);
     }
 
-    /// A reader of a key that stands behind the index's prefix.
-    private static ByteReader columnsOf(ByteSlice key) {
+    private static ByteReader readerAt(ByteSlice key, int offset) {
         ByteReader in = new ByteReader(key);
-        in.skip(Keys.INDEX_PREFIX_BYTES);
+        in.skip(offset);
         return in;
     }
 

@@ -9,7 +9,7 @@ import io.quorate.sql.catalog.part.IndexDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of an inverted index: its prefix, the column's position in the index (one byte), the term, and the
-/// row's reference, which is its key without the prefix.
+/// row's reference, which is its key without prefix and bucket.
 ///
 /// In a term, 0x00 is written as 0x00 0xff, and 0x00 0x01 ends it. So keys sort by column, term and row key.
 public final class TermKeys {
@@ -21,11 +21,9 @@ public final class TermKeys {
     private static final int END = 0x01;
 
     private final ByteSlice indexPrefix;
-    private final ByteSlice rowPrefix;
 
     public TermKeys(TableDescriptor table, IndexDescriptor index) {
         indexPrefix = Keys.indexPrefix(table, index).toSlice();
-        rowPrefix = Keys.indexPrefix(table, table.primary()).toSlice();
     }
 
     /// What the entries of one term start with. A reference follows.
@@ -65,9 +63,5 @@ public final class TermKeys {
             }
         }
         throw new CorruptBytes("the term of an index entry has no end");
-    }
-
-    public ByteSlice rowKey(ByteSlice reference) {
-        return rowPrefix.concat(reference);
     }
 }

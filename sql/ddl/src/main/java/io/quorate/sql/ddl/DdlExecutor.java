@@ -40,6 +40,7 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.table.ExclusionChanges;
+import io.quorate.sql.ddl.table.HashSharding;
 import io.quorate.sql.ddl.table.IdBlock;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
@@ -58,6 +59,7 @@ import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.RoutineCommand;
@@ -111,7 +113,9 @@ public final class DdlExecutor {
         refuseUnsupported(statement);
         StorageHints.accept(
                 StorageHints.withoutOids(
-                        PlacementOptions.others(TableReplicas.others(statement.storage()))),
+                        HashSharding.others(
+                                PlacementOptions.others(
+                                        TableReplicas.others(statement.storage())))),
                 statement.tablespace(),
                 session);
         int replicas = TableReplicas.set(statement.storage(), 0, meta);
@@ -166,7 +170,11 @@ public final class DdlExecutor {
                 }
             }
         }
-        TableDescriptor table = parted(builder.build(), statement.partitionBy(), session);
+        TableDescriptor table =
+                parted(
+                        withRowIdBuckets(builder.build(), statement, parents),
+                        statement.partitionBy(),
+                        session);
         changes.create(table);
         changes.temporary().setOnCommit(table.oid(), statement.onCommit());
         builder.sequences().forEach(changes::put);
@@ -199,6 +207,23 @@ public final class DdlExecutor {
         copied.forEach(like -> like.copyComments(bound, changes));
         copied.forEach(like -> like.copyExpressionIndexes(bound, indexes, session));
         return TableChanges.current(changes, bound);
+    }
+
+    /// Shards the hidden row ids as the statement says, or else as the table that it is a partition of does.
+    private static TableDescriptor withRowIdBuckets(
+            TableDescriptor table,
+            TableStatement.CreateTable statement,
+            List<TableDescriptor> parents) {
+        TableDescriptor above =
+                parents.stream().filter(TableDescriptor::isPartitioned).findFirst().orElse(table);
+        int buckets = HashSharding.bucketsIn(statement.storage());
+        if (buckets > 0) {
+            HashSharding.requireHiddenRowIds(table);
+            HashSharding.requireHiddenRowIds(above);
+        } else if (table.hasHiddenRowId() && above.hasHiddenRowId()) {
+            buckets = above.primary().hashBuckets();
+        }
+        return buckets == 0 ? table : table.withPrimary(table.primary().withHashBuckets(buckets));
     }
 
     private static TableDescriptor parted(
@@ -426,6 +451,13 @@ public final class DdlExecutor {
         return List.of();
     }
 
+    /// ALTER INDEX … SET or RESET with `hash_buckets`; false if there is no such relation.
+    private boolean reshard(
+            QualifiedName name, List<Option> options, int buckets, DdlSession session) {
+        StorageHints.accept(HashSharding.others(options), null, session);
+        return new TreeIndexes(indexes, session).reshard(name, buckets, rebuilds());
+    }
+
     /// @param before the schema before the statement
     private boolean alterTable(
             TableStatement.AlterTable statement,
@@ -433,6 +465,16 @@ public final class DdlExecutor {
             Schema before,
             DdlSession session) {
         AlterAction first = step.actions().getFirst();
+        if (statement.kind() == ObjectKind.INDEX
+                && first instanceof AlterAction.SetStorage(List<Option> options, _)
+                && HashSharding.isIn(options)) {
+            return reshard(statement.name(), options, HashSharding.bucketsIn(options), session);
+        }
+        if (statement.kind() == ObjectKind.INDEX
+                && first instanceof AlterAction.ResetStorage(List<Option> options, _)
+                && HashSharding.isIn(options)) {
+            return reshard(statement.name(), options, 0, session);
+        }
         if (statement.kind() != ObjectKind.TABLE
                 && statement.kind() != ObjectKind.MATERIALIZED_VIEW) {
             throw DdlErrors.unsupported(

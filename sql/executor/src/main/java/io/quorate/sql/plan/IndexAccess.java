@@ -48,6 +48,20 @@ public record IndexAccess(
     /// @param columns the constraints on each leading column; every column but the last has a discrete one
     /// @param byRowKey whether the only column is `ctid`, whose values are whole keys of the primary index
     public record Span(IndexDescriptor index, List<List<Constraint>> columns, boolean byRowKey) {
+        /// Whether it names single values for all columns of its index.
+        public boolean fixesAllColumns() {
+            return !columns.isEmpty()
+                    && columns.size() == index.columnIds().size()
+                    && columns.getLast().stream().anyMatch(each -> each.comparison().isDiscrete());
+        }
+
+        /// In how many buckets each of its ranges must be read.
+        public int buckets() {
+            return index.hashBuckets() == 0 || byRowKey || fixesAllColumns()
+                    ? 1
+                    : index.hashBuckets();
+        }
+
         /// Whether each column is only compared for equality with one operand.
         public boolean isSingle() {
             for (int i = 0; i < columns.size(); i++) {

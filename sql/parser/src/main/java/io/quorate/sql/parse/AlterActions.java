@@ -93,6 +93,9 @@ final class AlterActions {
     private @Nullable AlterAction placement(int position) {
         if (tokens.acceptWord("split")) {
             tokens.expect("at");
+            if (tokens.acceptWord("buckets")) {
+                return new AlterAction.SplitAtBuckets(position);
+            }
             if (tokens.acceptWord("random")) {
                 int count = tokens.integer();
                 Integer seed = tokens.acceptWord("seed") ? tokens.signedInteger() : null;

@@ -151,6 +151,52 @@ class DumpTest {
         expectOriginal(otherNode, "dump_second");
     }
 
+    /// PostgreSQL does not know the parameter, so only Quorate takes such a dump.
+    @Test
+    void hashBucketsAreRestored(@TempDir Path folder) throws IOException, InterruptedException {
+        quorate.run("createdb", "dump_sharded");
+        quorate.run("createdb", "dump_sharded_copy");
+        quorate.psql(
+                "dump_sharded",
+                "-c",
+                """
+                CREATE TABLE event (id int PRIMARY KEY WITH (hash_buckets = 4), at int UNIQUE WITH (hash_buckets = 5) DEFERRABLE);
+                CREATE INDEX ON event (at DESC) WITH (hash_buckets = 6) WHERE id > 1;
+                CREATE TABLE note (event int REFERENCES event) WITH (hash_buckets = 7);
+                CREATE TABLE parted (id int, PRIMARY KEY (id) WITH (hash_buckets = 8)) PARTITION BY HASH (id);
+                CREATE TABLE part PARTITION OF parted FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+                ALTER INDEX part_pkey SET (hash_buckets = 9);
+                INSERT INTO event SELECT i, -i FROM generate_series(1, 20) i;
+                INSERT INTO note SELECT id FROM event;
+                INSERT INTO parted SELECT id FROM event
+                """);
+        String file = folder.resolve("sharded.sql").toString();
+        quorate.run("pg_dump", "--file=" + file, "dump_sharded");
+        otherNode.psql("dump_sharded_copy", "-f", file);
+        String[] describe = {
+            "-c",
+            "SELECT relname, reloptions FROM pg_class WHERE reloptions IS NOT NULL ORDER BY 2",
+            "-c",
+            "\\d event",
+            "-c",
+            "SELECT * FROM event JOIN note ON event = id JOIN parted USING (id) ORDER BY id",
+            "-c",
+            "ADMIN CHECK TABLE event, note, parted"
+        };
+        assertThat(otherNode.psql("dump_sharded_copy", describe))
+                .isEqualTo(quorate.psql("dump_sharded", describe))
+                .contains(
+                        "\"event_pkey\" PRIMARY KEY, btree (id) WITH (hash_buckets='4')",
+                        "event_at_key|{hash_buckets=5}",
+                        "event_at_idx|{hash_buckets=6}",
+                        "note|{hash_buckets=7}",
+                        "parted_pkey|{hash_buckets=8}",
+                        "part_pkey|{hash_buckets=9}",
+                        "(20 rows)");
+        quorate.run("dropdb", "dump_sharded");
+        quorate.run("dropdb", "dump_sharded_copy");
+    }
+
     @TestFactory
     Stream<DynamicTest> aRestoredDumpIsEqual(@TempDir Path folder) {
         List<List<Server>> directions =

@@ -159,12 +159,13 @@ public record IndexDescriptor(
 
     /// For entries that are yet to be written.
     public IndexDescriptor withoutIcuVersion() {
+        return without(IndexAttribute.IcuVersion.class);
+    }
+
+    private IndexDescriptor without(Class<? extends IndexAttribute> kind) {
         return RecordCopy.of(this)
                 .set(IndexDescriptor::attributes)
-                .to(
-                        attributes.stream()
-                                .filter(each -> !(each instanceof IndexAttribute.IcuVersion))
-                                .toList())
+                .to(attributes.stream().filter(each -> !kind.isInstance(each)).toList())
                 .build();
     }
 
@@ -234,6 +235,15 @@ public record IndexDescriptor(
     public int hashBuckets() {
         IndexAttribute.HashSharded sharded = attribute(IndexAttribute.HashSharded.class);
         return sharded == null ? 0 : sharded.buckets();
+    }
+
+    /// For entries that are yet to be written.
+    ///
+    /// @param buckets 0 for an index that is not sharded
+    public IndexDescriptor withHashBuckets(int buckets) {
+        return buckets == 0
+                ? without(IndexAttribute.HashSharded.class)
+                : with(new IndexAttribute.HashSharded(buckets));
     }
 
     public AccessMethod method() {

@@ -98,6 +98,7 @@ public final class CatalogVersions {
             required.addIf(index.nullsNotDistinct(), ClusterFeature.NULLS_NOT_DISTINCT);
             required.addIf(!index.attributes().isEmpty(), ClusterFeature.INDEX_ATTRIBUTES);
             required.addIf(index.hasUnicodeClasses(), ClusterFeature.UNICODE_CLASSES);
+            required.addIf(index.hashBuckets() > 0, ClusterFeature.HASH_SHARDING);
         }
         required.addIf(!table.rowSecurity().equals(RowSecurity.NONE), ClusterFeature.ROW_SECURITY);
         TablePlacement placement = table.placement();

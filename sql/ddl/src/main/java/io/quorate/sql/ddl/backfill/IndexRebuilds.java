@@ -48,6 +48,38 @@ public final class IndexRebuilds {
         }
     }
 
+    /// Rebuilds an index with another number of buckets.
+    ///
+    /// @param indexOid 0 for the index of the hidden row ids
+    /// @param buckets 0 for none
+    public void reshard(TableDescriptor found, long indexOid, int buckets, DdlSession session) {
+        session.changes().takeOver(List.of(found));
+        TableDescriptor table = current(found, session);
+        IndexDescriptor index =
+                table.primary().oid() == indexOid ? table.primary() : table.index(indexOid);
+        if (index == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT,
+                    "the index of table \"" + table.name() + "\" was dropped concurrently");
+        }
+        if (index.hashBuckets() == buckets) {
+            return;
+        }
+        // REINDEX CONCURRENTLY gives an index the entries of its copy, which has the old buckets.
+        if (!table.secondary().stream().allMatch(IndexDescriptor::isValid)) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_IN_USE,
+                            "an index of table \"" + table.name() + "\" is being built or dropped")
+                    .withHint("Try again when that has finished.");
+        }
+        IndexDescriptor changed = index.withHashBuckets(buckets);
+        if (index.primary()) {
+            TableRewrites.rewrite(table, table.withPrimary(changed), Map.of(), session);
+        } else {
+            rebuildSecondary(table.withIndex(changed), changed::equals, session);
+        }
+    }
+
     private void rebuildSecondary(
             TableDescriptor table, Predicate<IndexDescriptor> chosen, DdlSession session) {
         List<IndexDescriptor> indexes = new ArrayList<>();

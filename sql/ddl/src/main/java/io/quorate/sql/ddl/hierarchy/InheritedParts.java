@@ -227,7 +227,7 @@ final class InheritedParts {
                 index.isPartial(),
                 index.orders(),
                 index.nullsNotDistinct(),
-                index.attributes().stream()
+                index.withHashBuckets(0).attributes().stream()
                         .filter(each -> !(each instanceof IndexAttribute.UnicodeClasses))
                         .map(IndexAttribute::withoutOptions)
                         .toList());

@@ -1,16 +1,19 @@
 package io.quorate.sql.ddl.hierarchy;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.HashSharding;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -125,6 +128,28 @@ public final class TreeIndexes {
         changes.lockAgainstChanges(parent.table());
         changes.lockAgainstChanges(child.table());
         parts.link(child.table(), child.index().oid(), parent.index().oid());
+    }
+
+    /// Rebuilds an index and its copies with so many buckets. False if there is no such relation.
+    public boolean reshard(QualifiedName name, int buckets, IndexRebuilds rebuilds) {
+        if (changes.known()
+                                .findTableOfIndex(
+                                        ObjectNames.schemaOf(name),
+                                        name.last(),
+                                        session.searchPath())
+                        == null
+                && Relations.find(name, session) == null) {
+            return false;
+        }
+        TableDescriptor root = find(name).table();
+        changes.takeOver(Hierarchy.withPartitions(root, changes.known()));
+        Found found = find(name);
+        for (Target each : withCopies(found.table(), found.index(), changes.known())) {
+            TableDescriptor table =
+                    Check.present(changes.known().table(each.table()), "an index has a table");
+            HashSharding.setOnIndex(table, each.index(), buckets, rebuilds, session);
+        }
+        return true;
     }
 
     private static QuorateException refused(

@@ -25,8 +25,10 @@ import io.quorate.sql.ddl.region.ColocationGroup.Member;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.row.Buckets;
+import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.row.Keys;
-import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import java.util.ArrayList;
@@ -109,9 +111,7 @@ public final class RegionAdmin {
 
     private static ByteSlice entryOf(Member of, Compound.Row key, DdlSession session) {
         IndexDescriptor index = of.index();
-        if (index.method() != AccessMethod.BTREE
-                || index.isExclusion()
-                || index.hashBuckets() > 0) {
+        if (index.method() != AccessMethod.BTREE || index.isExclusion()) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "index \""
@@ -119,26 +119,39 @@ public final class RegionAdmin {
                                     + "\" is not ordered by its columns, so it cannot be split at values")
                     .withPosition(key.position());
         }
-        if (key.elements().size() > index.columnIds().size()) {
+        if (key.elements().size() > Buckets.typesOf(index).size() + index.columnIds().size()) {
             throw new QuorateException(
                             ErrorCode.SYNTAX_ERROR,
-                            "index \"%s\" has %d columns, not %d"
+                            "index \"%s\" has %s%d columns, not %d"
                                     .formatted(
                                             index.name(),
+                                            index.hashBuckets() == 0 ? "" : "a bucket and ",
                                             index.columnIds().size(),
                                             key.elements().size()))
                     .withPosition(key.position());
         }
-        TableRows rows = new TableRows(of.table());
-        @Nullable Object[] values = new Object[key.elements().size()];
-        for (int i = 0; i < values.length; i++) {
-            values[i] = session.evaluate(key.elements().get(i), rows.typeOf(index, i));
-        }
-        return rows.prefix(index, values);
+        return encode(of.table(), index, key, session);
     }
 
     private CatalogPlacement placement(DdlSession session) {
         return CatalogPlacement.inEffect(session.changes().known().catalog(), env);
+    }
+
+    /// Makes a region begin at each bucket of the table's hash-sharded indexes.
+    public void splitAtBuckets(TableDescriptor table) {
+        List<IndexDescriptor> sharded =
+                table.indexes().stream().filter(index -> index.hashBuckets() > 0).toList();
+        if (sharded.isEmpty()) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "table \"" + table.name() + "\" has no hash-sharded key or index")
+                    .withHint("Set the parameter hash_buckets on an index.");
+        }
+        for (IndexDescriptor index : sharded) {
+            List<ByteSlice> buckets = Buckets.prefixesOf(table, index);
+            splitAt(Keys.ofIndex(table, index).start());
+            buckets.subList(1, buckets.size()).forEach(this::splitAt);
+        }
     }
 
     /// Splits the rows and each secondary index at [SplitPoints].
@@ -348,30 +361,55 @@ public final class RegionAdmin {
     }
 
     private static ByteSlice keyOf(TableDescriptor table, Compound.Row key, DdlSession session) {
-        if (table.hasHiddenRowId()) {
+        int first = Buckets.typesOf(table.primary()).size();
+        if (table.hasHiddenRowId() && key.elements().size() > first) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "table \"" + table.name() + "\" has no primary key to split at")
                     .withPosition(key.position());
         }
         int[] positions = table.positionsOf(table.primary());
-        if (key.elements().isEmpty() || key.elements().size() > positions.length) {
+        if (key.elements().isEmpty() || key.elements().size() > first + positions.length) {
             throw new QuorateException(
                             ErrorCode.SYNTAX_ERROR,
                             "the primary key of \""
                                     + table.name()
-                                    + "\" has "
+                                    + (first == 0 ? "\" has " : "\" has a bucket and ")
                                     + positions.length
                                     + " columns, not "
                                     + key.elements().size())
                     .withPosition(key.position());
         }
-        @Nullable Object[] values = new Object[key.elements().size()];
-        for (int i = 0; i < values.length; i++) {
-            values[i] =
-                    session.evaluate(
-                            key.elements().get(i), table.columns().get(positions[i]).type());
+        return encode(table, table.primary(), key, session);
+    }
+
+    /// A key of a hash-sharded index begins with a bucket.
+    private static ByteSlice encode(
+            TableDescriptor table, IndexDescriptor index, Compound.Row key, DdlSession session) {
+        index.requireCurrent();
+        int first = Buckets.typesOf(index).size();
+        ByteSlice prefix =
+                Buckets.prefixesOf(table, index)
+                        .get(first == 0 ? 0 : bucketOf(index, key, session));
+        for (int i = first; i < key.elements().size(); i++) {
+            SqlType type = table.columnsOf(index).get(i - first).type();
+            Object value = session.evaluate(key.elements().get(i), type);
+            prefix = prefix.concat(KeyParts.of(type, index.orders().get(i - first), value));
         }
-        return new TableRows(table).prefix(table.primary(), values);
+        return prefix;
+    }
+
+    private static int bucketOf(IndexDescriptor index, Compound.Row key, DdlSession session) {
+        int buckets = index.hashBuckets();
+        if (session.evaluate(key.elements().getFirst(), SqlType.INT8) instanceof Long bucket
+                && bucket >= 0
+                && bucket < buckets) {
+            return bucket.intValue();
+        }
+        throw new QuorateException(
+                        ErrorCode.INVALID_PARAMETER_VALUE,
+                        "a hash-sharded key must begin with a bucket from 0 to " + (buckets - 1))
+                .withHint("SPLIT AT BUCKETS splits at all of them.")
+                .withPosition(key.position());
     }
 }

@@ -134,11 +134,14 @@ public final class IndexChanges {
                         : table.withColumns(all, table.nextColumnId() + hidden.size());
         List<ColumnDescriptor> indexed = widened.columnsOf(index).subList(0, ids.size());
         if (InvertedIndexes.isAskedFor(statement)) {
+            HashSharding.refuse(statement.storage(), "an inverted index");
             index = index.with(InvertedIndexes.define(statement, indexed, session));
         } else {
+            index = index.withHashBuckets(HashSharding.bucketsIn(statement.storage()));
             indexed.forEach(TableBuilder::requireIndexable);
         }
-        StorageHints.accept(statement.storage(), statement.tablespace(), session);
+        StorageHints.accept(
+                HashSharding.others(statement.storage()), statement.tablespace(), session);
         index = IndexCollations.applied(statement, index, widened, session);
         if (!isOnline || changes.temporary().has(table)) {
             add(changes, widened, index, session);

@@ -44,7 +44,7 @@ final class IndexOptions {
                 throw invalid("unrecognized parameter \"" + name + "\"");
             }
             if (!seen.add(name)) {
-                throw invalid("parameter \"" + name + "\" specified more than once");
+                throw repeated(name);
             }
             String value = option.value() == null ? "true" : option.text();
             switch (name) {
@@ -65,7 +65,11 @@ final class IndexOptions {
         }
     }
 
-    private static void requireBetween(int least, int most, String name, String value) {
+    static QuorateException repeated(String name) {
+        return invalid("parameter \"" + name + "\" specified more than once");
+    }
+
+    static int requireBetween(int least, int most, String name, String value) {
         int number;
         try {
             number = Integer.parseInt(value.strip());
@@ -77,6 +81,7 @@ final class IndexOptions {
                     .withDetail(
                             "Valid values are between \"%d\" and \"%d\".".formatted(least, most));
         }
+        return number;
     }
 
     private static QuorateException invalid(String message) {

@@ -172,6 +172,7 @@ public final class LikeClause {
                             included,
                             index.deferral(),
                             index.nullsNotDistinct(),
+                            index.hashBuckets(),
                             clause.position()));
         } else {
             builder.copiedIndex(index, columns, included);

@@ -95,12 +95,14 @@ public final class TableBuilder {
             List<String> included,
             Deferral deferral,
             boolean nullsNotDistinct,
+            int hashBuckets,
             int position) {
         boolean isRepeatedBy(Key other) {
             return !(primary && other.primary)
                     && columns.equals(other.columns)
                     && included.equals(other.included)
                     && nullsNotDistinct == other.nullsNotDistinct
+                    && hashBuckets == other.hashBuckets
                     && deferral == other.deferral;
         }
 
@@ -115,6 +117,7 @@ public final class TableBuilder {
                     included,
                     deferral,
                     nullsNotDistinct,
+                    hashBuckets,
                     kept.position);
         }
     }
@@ -647,6 +650,7 @@ public final class TableBuilder {
                                 .toList())
                 .withDeferral(key.deferral())
                 .withNullsNotDistinct(key.nullsNotDistinct())
+                .withHashBuckets(key.hashBuckets())
                 .including(includedIds(key.included(), of, key.position()));
     }
 
@@ -754,7 +758,7 @@ public final class TableBuilder {
             session.changes().requireNullsNotDistinct();
         }
         refuseDeferredPrimary(key);
-        StorageHints.accept(key.storage(), key.tablespace(), session);
+        StorageHints.accept(HashSharding.others(key.storage()), key.tablespace(), session);
         add(
                 new Key(
                         key.name(),
@@ -763,6 +767,7 @@ public final class TableBuilder {
                         key.include().stream().map(Name::text).toList(),
                         deferral(key.deferral()),
                         key.nullsNotDistinct(),
+                        HashSharding.bucketsIn(key.storage()),
                         key.position()));
     }
 

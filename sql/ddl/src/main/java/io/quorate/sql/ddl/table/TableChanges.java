@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.CommentTarget;
 import io.quorate.sql.catalog.part.TablePlacement;
+import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.drop.Cascade;
 import io.quorate.sql.ddl.policy.PolicyChanges;
@@ -61,6 +62,27 @@ public final class TableChanges {
             DdlSession session) {
         AlterAction action = step.getFirst();
         switch (action) {
+            case AlterAction.SetStorage(List<Option> options, int position)
+                    when HashSharding.isIn(options) -> {
+                apply(
+                        List.of(new AlterAction.SetStorage(HashSharding.others(options), position)),
+                        table,
+                        original,
+                        session);
+                HashSharding.setOnTable(
+                        table, HashSharding.bucketsIn(options), new IndexRebuilds(meta), session);
+            }
+            case AlterAction.ResetStorage(List<Option> options, int position)
+                    when HashSharding.isIn(options) -> {
+                apply(
+                        List.of(
+                                new AlterAction.ResetStorage(
+                                        HashSharding.others(options), position)),
+                        table,
+                        original,
+                        session);
+                HashSharding.setOnTable(table, 0, new IndexRebuilds(meta), session);
+            }
             case AlterAction.AddColumn add -> addColumn(add, table, session);
             case AlterAction.DropColumn drop -> dropColumn(drop, table, session);
             case AlterAction.AddConstraint add ->
@@ -84,6 +106,8 @@ public final class TableChanges {
                     throw Check.unreachable("a renaming is none of a table alone");
 
             case AlterAction.SplitAt split -> split(List.of(table), split, session);
+
+            case AlterAction.SplitAtBuckets _ -> regions.splitAtBuckets(table);
             case AlterAction.SplitAtRandom split -> regions.splitAtRandom(table, split, session);
             case AlterAction.Scatter _ -> scatter(List.of(table), session);
             case AlterAction.TransferLeader transfer ->

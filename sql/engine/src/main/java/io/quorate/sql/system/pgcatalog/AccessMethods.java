@@ -68,18 +68,23 @@ final class AccessMethods {
 
     /// `pg_class.reloptions`.
     static @Nullable SqlArray options(IndexDescriptor index) {
+        List<String> options = optionsOf(index);
+        return options.isEmpty() ? null : SqlArray.of(SqlType.TEXT, options);
+    }
+
+    /// As `name=value`.
+    static List<String> optionsOf(IndexDescriptor index) {
+        if (index.hashBuckets() > 0) {
+            return List.of("hash_buckets=" + index.hashBuckets());
+        }
         IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
-        return inverted == null || inverted.options().isEmpty()
-                ? null
-                : SqlArray.of(SqlType.TEXT, inverted.options());
+        return inverted == null ? List.of() : inverted.options();
     }
 
     /// The WITH clause of CREATE INDEX, if it needs one.
     static String withClause(IndexDescriptor index) {
-        IndexAttribute.Inverted inverted = index.attribute(IndexAttribute.Inverted.class);
-        return inverted == null || inverted.options().isEmpty()
-                ? ""
-                : " WITH" + listed(inverted.options());
+        List<String> options = optionsOf(index);
+        return options.isEmpty() ? "" : " WITH" + listed(options);
     }
 
     /// What follows a column of that type in CREATE INDEX, unless it is the default.

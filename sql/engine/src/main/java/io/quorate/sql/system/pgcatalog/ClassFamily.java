@@ -155,6 +155,9 @@ public final class ClassFamily {
             options.add("replicas=" + table.replicas());
         }
         options.addAll(table.placement().options());
+        if (table.hasHiddenRowId()) {
+            options.addAll(AccessMethods.optionsOf(table.primary()));
+        }
         return options.isEmpty() ? null : SqlArray.of(SqlType.TEXT, options);
     }
 

@@ -105,9 +105,9 @@ public final class FinalAggregateOperator implements Operator {
         if (!frame.admits(part.scan().guard(), Evaluator.NO_ROW)) {
             return true;
         }
-        KeyRange range = Gathering.rangeOf(part.scan(), frame);
+        List<KeyRange> ranges = Gathering.rangesOf(part.scan(), frame);
         try (Gathering gathering =
-                range == null ? null : Gathering.start(part, range, keyFilters(part), frame)) {
+                ranges == null ? null : Gathering.start(part, ranges, keyFilters(part), frame)) {
             if (gathering == null) {
                 return false;
             }

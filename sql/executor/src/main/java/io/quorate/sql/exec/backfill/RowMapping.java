@@ -77,7 +77,7 @@ public record RowMapping(
         if (isRewrite) {
             boolean keepsKey = source.table().hasHiddenRowId() && target.table().hasHiddenRowId();
             load.add(
-                    keepsKey ? target.movedKey(stored.key()) : load.newKey(row),
+                    keepsKey ? target.rowKeyOf(source.referenceOf(stored.key())) : load.newKey(row),
                     row,
                     TableLoad.NO_LINE);
         } else {

@@ -227,6 +227,11 @@ final class SeveralChanges extends ForwardingTransaction<InternalTransaction> {
     }
 
     @Override
+    public List<RowCursor> scanAllBackward(List<KeyRange> ranges, int rows) {
+        return read(() -> transaction.scanAllBackward(ranges, rows));
+    }
+
+    @Override
     public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
         return read(() -> transaction.scan(range, reverse, expectedRows));
     }

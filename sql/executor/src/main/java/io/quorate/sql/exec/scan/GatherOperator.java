@@ -14,6 +14,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.vector.Column;
 import io.quorate.txn.api.Transaction.RowCursor;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the rows that regions chose, as a scan of the table would.
@@ -85,26 +86,32 @@ public final class GatherOperator implements Operator {
             isPruned = true;
             return;
         }
-        KeyRange range = Gathering.rangeOf(node.scan(), frame);
-        if (range == null) {
-            isPushedDown = true;
-            scan = frame.operator(node.scan());
-            scan.open();
+        List<KeyRange> ranges = Gathering.rangesOf(node.scan(), frame);
+        if (ranges == null) {
+            scanAtGateway();
         } else if (node.scan() instanceof PlanNode.TableScan
                 && expectedRows > 0
                 && expectedRows <= PROBE_ROWS_MAX) {
             probeRowsLeft = expectedRows + (node.scan().filter() == null ? 0 : PROBE_SLACK_ROWS);
-            probe = frame.context().transaction().scan(range, false, probeRowsLeft);
+            probe = frame.context().transaction().scan(ranges.getFirst(), false, probeRowsLeft);
         } else {
-            pushDown(range);
+            pushDown(ranges);
         }
     }
 
-    private void pushDown(KeyRange range) {
+    private void scanAtGateway() {
         isPushedDown = true;
-        gathering = Gathering.start(node, range, keyFilters, frame);
-        if (gathering == null) {
-            Operator local = new TableScanOperator(localScan(), range, frame);
+        scan = frame.operator(node.scan());
+        scan.open();
+    }
+
+    private void pushDown(List<KeyRange> ranges) {
+        isPushedDown = true;
+        gathering = Gathering.start(node, ranges, keyFilters, frame);
+        if (gathering == null && ranges.size() > 1) {
+            scanAtGateway();
+        } else if (gathering == null) {
+            Operator local = new TableScanOperator(localScan(), ranges.getFirst(), frame);
             Meter meter = frame.context().meter();
             scan = meter == null ? local : new MeasuredOperator(local, meter, node.scan());
             scan.open();
@@ -140,7 +147,7 @@ public final class GatherOperator implements Operator {
         cursor.close();
         probe = null;
         if (rest != null) {
-            pushDown(rest);
+            pushDown(List.of(rest));
         }
         return null;
     }

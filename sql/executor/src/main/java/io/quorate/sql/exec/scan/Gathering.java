@@ -62,10 +62,10 @@ public final class Gathering implements AutoCloseable {
                 : node.fragment().mapExpressions(expr -> withValues(expr, arguments));
     }
 
-    /// The keys that a scan reads; null unless they are one range.
-    public static @Nullable KeyRange rangeOf(PlanNode.Scan scan, Frame frame) {
+    /// The keys that a scan reads; null unless they are one range, or one in each bucket.
+    public static @Nullable List<KeyRange> rangesOf(PlanNode.Scan scan, Frame frame) {
         return switch (scan) {
-            case PlanNode.TableScan table -> TableScanOperator.rangeOf(table);
+            case PlanNode.TableScan table -> List.of(TableScanOperator.rangeOf(table));
             case PlanNode.IndexScan index -> {
                 List<KeyRange> ranges =
                         KeyRanges.ranges(
@@ -74,14 +74,14 @@ public final class Gathering implements AutoCloseable {
                                 index.access().index(),
                                 frame,
                                 Evaluator.NO_ROW);
-                yield ranges.size() == 1 ? ranges.getFirst() : null;
+                yield ranges.size() == index.access().spans().getFirst().buckets() ? ranges : null;
             }
         };
     }
 
     /// Null where it has to be done here: also because the transaction wrote to the table.
     public static @Nullable Gathering start(
-            PlanNode.Gather node, KeyRange range, RuntimeFilters keyFilters, Frame frame) {
+            PlanNode.Gather node, List<KeyRange> ranges, RuntimeFilters keyFilters, Frame frame) {
         Fragment fragment = fragment(node, frame);
         if (fragment == null) {
             return null;
@@ -96,9 +96,7 @@ public final class Gathering implements AutoCloseable {
             code = FragmentPrograms.counting(code);
         }
         ProgramCursor pieces =
-                frame.context()
-                        .transaction()
-                        .run(List.of(range), new Program(code, fragment.isBrief()));
+                frame.context().transaction().run(ranges, new Program(code, fragment.isBrief()));
         return pieces == null ? null : new Gathering(node, keyFilters, frame, fragment, pieces);
     }
 

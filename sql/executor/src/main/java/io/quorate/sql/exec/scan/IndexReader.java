@@ -12,7 +12,7 @@ import io.quorate.sql.inverted.TermSearch;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.TermCondition;
-import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.Buckets;
 import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.internal.InternalTransaction;
@@ -44,9 +44,6 @@ public final class IndexReader {
     private Iterator<ByteSlice> points = List.<ByteSlice>of().iterator();
     private @Nullable IndexUnion union;
     private @Nullable PostingScan postings;
-
-    /// What the references of postings lack to be row keys.
-    private ByteSlice rowPrefix = ByteSlice.EMPTY;
 
     private @Nullable RowCursor cursor;
     private @Nullable Predicate<KeyValue> entryTest;
@@ -82,8 +79,9 @@ public final class IndexReader {
             }
             case RANGES ->
                     cursor =
-                            new RangeCursor(
+                            RangeCursor.of(
                                     transaction,
+                                    access.index(),
                                     KeyRanges.ranges(rows, access, access.index(), frame, row),
                                     access.reverse(),
                                     expectedRows);
@@ -98,12 +96,17 @@ public final class IndexReader {
                         ? TermSearch.NOTHING
                         : TermSearches.of(rows.table(), condition, frame, row);
         if (search.query() instanceof TermQuery.All) {
-            List<KeyRange> table = List.of(Keys.ofIndex(rows.table(), access.index()));
-            cursor = new RangeCursor(transaction, table, access.reverse(), expectedRows);
+            List<KeyRange> table =
+                    Buckets.prefixesOf(rows.table(), access.index()).stream()
+                            .map(KeyRange::prefix)
+                            .toList();
+            cursor =
+                    RangeCursor.of(
+                            transaction, access.index(), table, access.reverse(), expectedRows);
             return;
         }
         if (!(search.query() instanceof TermQuery.None)) {
-            rowPrefix = Keys.ofIndex(rows.table(), access.index()).start();
+
             postings = new PostingScan(search, transaction, frame.run().workspace(), expectedRows);
         }
         if (access.kind() == IndexAccess.Kind.UNION) {
@@ -198,7 +201,7 @@ public final class IndexReader {
 
     private @Nullable ByteSlice nextPosting() {
         ByteSlice reference = postings == null ? null : postings.next();
-        return reference == null ? null : rowPrefix.concat(reference);
+        return reference == null ? null : rows.rowKeyOf(reference);
     }
 
     public void close() {

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.SortKey;
@@ -12,13 +13,15 @@ import io.quorate.sql.exec.spill.Sorter;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
+import io.quorate.txn.api.Transaction.RowCursor;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of the rows that several indexes lead to, sorted and distinct. Spills beyond `work_mem`.
+/// The keys of the rows that several indexes lead to, distinct and in the order of the primary key. Spills beyond `work_mem`.
 final class IndexUnion implements AutoCloseable {
+    private final TableRows rows;
     private final Sorter sorter;
     private final RowSource sorted;
     private @Nullable ByteSlice last;
@@ -30,24 +33,25 @@ final class IndexUnion implements AutoCloseable {
             Supplier<@Nullable ByteSlice> searched,
             Frame frame,
             @Nullable Object[] outer) {
+        this.rows = rows;
         SortKey order = new SortKey(0, SqlType.BYTEA, access.reverse(), false);
         sorter = new Sorter(frame.run().workspace(), new RowOrder(List.of(order)));
         for (IndexDescriptor index : access.indexes()) {
             List<KeyRange> ranges = KeyRanges.ranges(rows, access, index, frame, outer);
-            try (RangeCursor entries =
-                    new RangeCursor(frame.context().transaction(), ranges, false, 0)) {
+            try (RowCursor entries =
+                    RangeCursor.of(frame.context().transaction(), index, ranges, false, 0)) {
                 for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {
                     // A copy does not keep the row's page alive.
                     ByteSlice key =
                             index.primary()
                                     ? ByteSlice.wrap(entry.key().toByteArray())
                                     : rows.rowKeyOf(index, entry.key(), entry.value());
-                    sorter.add(new Object[] {key});
+                    sorter.add(new Object[] {rows.referenceOf(key)});
                 }
             }
         }
         for (ByteSlice key = searched.get(); key != null; key = searched.get()) {
-            sorter.add(new Object[] {key});
+            sorter.add(new Object[] {rows.referenceOf(key)});
         }
         sorted = sorter.sorted();
     }
@@ -56,7 +60,7 @@ final class IndexUnion implements AutoCloseable {
         for (@Nullable Object[] row = sorted.next(); row != null; row = sorted.next()) {
             if (!Objects.equals(row[0], last)) {
                 last = (ByteSlice) row[0];
-                return last;
+                return rows.rowKeyOf(Check.present(last, "a reference is not NULL"));
             }
         }
         return null;

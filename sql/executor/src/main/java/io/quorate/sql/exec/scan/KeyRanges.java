@@ -6,12 +6,12 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.part.IndexDescriptor;
-import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.IndexAccess.Constraint;
 import io.quorate.sql.plan.IndexAccess.Span;
 import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.row.Buckets;
 import io.quorate.sql.row.KeyBracket;
 import io.quorate.sql.row.KeyComparison;
 import io.quorate.sql.row.KeyParts;
@@ -53,7 +53,7 @@ public final class KeyRanges {
         this.row = row;
     }
 
-    /// The keys of a point access, ascending and distinct.
+    /// The keys of a point access, distinct and in the order of the index's columns.
     public static List<ByteSlice> points(
             TableRows rows, IndexAccess access, Frame frame, @Nullable Object[] row) {
         if (!frame.admits(access.guard(), row)) {
@@ -66,13 +66,19 @@ public final class KeyRanges {
         List<ByteSlice> keys = new ArrayList<>(1);
         for (Span span : access.spans()) {
             KeyRanges ranges = new KeyRanges(rows, span, frame, row);
-            keys.addAll(
-                    span.byRowKey() ? ranges.rowKeys() : ranges.prefixes(span.columns().size()));
+            keys.addAll(span.byRowKey() ? ranges.rowKeys() : ranges.wholePrefixes());
         }
-        return keys.size() <= 1 ? keys : List.copyOf(new TreeSet<>(keys));
+        if (keys.size() <= 1) {
+            return keys;
+        }
+        List<ByteSlice> distinct = new ArrayList<>(new TreeSet<>(keys));
+        if (access.index().hashBuckets() > 0) {
+            distinct.sort(Buckets.BY_COLUMNS);
+        }
+        return distinct;
     }
 
-    /// The ranges of the access within one index, ascending and disjoint.
+    /// The ranges of the access within one index, ascending and disjoint. In a hash-sharded index each lies in one bucket.
     public static List<KeyRange> ranges(
             TableRows rows,
             IndexAccess access,
@@ -90,7 +96,7 @@ public final class KeyRanges {
         }
         ranges.sort(Comparator.comparing(KeyRange::start));
         // The ranges of one span are disjoint, and a lookup join needs them apart.
-        return access.spans().size() == 1 ? ranges : merged(ranges);
+        return access.spans().size() == 1 ? ranges : merged(ranges, index.hashBuckets() > 0);
     }
 
     /// Adds a range to disjoint ones, which are kept by their starts, unless it is empty or overlaps one of them.
@@ -104,10 +110,13 @@ public final class KeyRanges {
         return true;
     }
 
-    private static List<KeyRange> merged(List<KeyRange> sorted) {
+    private static List<KeyRange> merged(List<KeyRange> sorted, boolean isSharded) {
         List<KeyRange> merged = new ArrayList<>();
         for (KeyRange range : sorted) {
-            if (merged.isEmpty() || endOf(merged.getLast()).compareTo(range.start()) < 0) {
+            if (merged.isEmpty()
+                    || endOf(merged.getLast()).compareTo(range.start()) < 0
+                    || (isSharded
+                            && !Buckets.isSameBucket(merged.getLast().start(), range.start()))) {
                 merged.add(range);
             } else if (endOf(merged.getLast()).compareTo(endOf(range)) < 0) {
                 merged.add(new KeyRange(merged.removeLast().start(), range.end()));
@@ -139,20 +148,26 @@ public final class KeyRanges {
     }
 
     private void addTo(List<KeyRange> ranges) {
-        if (span.isSingle()) {
+        if (span.isSingle() && span.buckets() == 1) {
             ByteSlice prefix = onlyPrefix();
             if (prefix != null) {
                 ranges.add(KeyRange.prefix(prefix));
             }
             return;
         }
+        if (span.fixesAllColumns()) {
+            wholePrefixes().forEach(key -> ranges.add(KeyRange.prefix(key)));
+            return;
+        }
         int last = span.columns().size() - 1;
-        List<ByteSlice> prefixes = prefixes(Math.max(0, last));
+        List<ByteSlice> prefixes =
+                combinations(Buckets.prefixesOf(rows.table(), span.index()), Math.max(0, last));
         Allowed allowed = last < 0 ? new Allowed(null, KeyRange.ALL) : allowed(last);
         if (allowed.values() != null) {
             extended(prefixes, allowed.values()).forEach(key -> ranges.add(KeyRange.prefix(key)));
         } else if (!allowed.range().isEmpty()) {
             ByteSlice end = allowed.range().end();
+            StatementMemory.need(KEY_BYTES * (ranges.size() + prefixes.size()));
             for (ByteSlice prefix : prefixes) {
                 ranges.add(
                         new KeyRange(
@@ -182,9 +197,17 @@ public final class KeyRanges {
         return keys;
     }
 
-    /// Every combination of the values of the first columns.
-    private List<ByteSlice> prefixes(int columns) {
-        List<ByteSlice> prefixes = List.of(rows.prefix(span.index(), Evaluator.NO_ROW));
+    /// For a span that [fixes all columns][Span#fixesAllColumns]: every combination of their values, in its bucket.
+    private List<ByteSlice> wholePrefixes() {
+        List<ByteSlice> keys = combinations(List.of(ByteSlice.EMPTY), span.columns().size());
+        keys.replaceAll(columns -> Buckets.keyOf(rows.table(), span.index(), columns));
+        return keys;
+    }
+
+    /// Each start with every combination of the values of the first columns.
+    private List<ByteSlice> combinations(List<ByteSlice> starts, int columns) {
+        span.index().requireCurrent();
+        List<ByteSlice> prefixes = starts;
         for (int column = 0; column < columns; column++) {
             prefixes =
                     extended(

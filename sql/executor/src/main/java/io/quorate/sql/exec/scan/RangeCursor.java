@@ -3,6 +3,8 @@ package io.quorate.sql.exec.scan;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.row.Buckets;
 import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.Collections;
@@ -30,9 +32,24 @@ final class RangeCursor implements RowCursor {
     private Iterator<RowCursor> opened = Collections.emptyIterator();
     private @Nullable RowCursor cursor;
 
-    /// @param ranges ascending
+    /// Scans ranges of an index in the order of its columns.
+    ///
+    /// @param ranges as from [KeyRanges#ranges]
     /// @param expectedRows sizes the first pages; 0 if unknown
-    RangeCursor(
+    static RowCursor of(
+            InternalTransaction transaction,
+            IndexDescriptor index,
+            List<KeyRange> ranges,
+            boolean reverse,
+            int expectedRows) {
+        return index.hashBuckets() == 0
+                        || ranges.isEmpty()
+                        || Buckets.isSameBucket(ranges.getFirst().start(), ranges.getLast().start())
+                ? new RangeCursor(transaction, ranges, reverse, expectedRows)
+                : new BucketMerge(transaction, ranges, index.hashBuckets(), reverse, expectedRows);
+    }
+
+    private RangeCursor(
             InternalTransaction transaction,
             List<KeyRange> ranges,
             boolean reverse,

@@ -101,6 +101,7 @@ final class Explainer {
             case PlanNode.IndexScan scan -> {
                 List<String> names = names(scan);
                 line("Index Cond", conditions(scan.access(), names, subplans));
+                buckets(scan.access());
                 filter(scan.filter(), names, subplans);
                 guard(scan.access().guard(), List.of());
             }
@@ -125,6 +126,7 @@ final class Explainer {
                 List<String> both = new ArrayList<>(names(join.input()));
                 both.addAll(inner);
                 line("Index Cond", conditions(join.access(), both, subplans));
+                buckets(join.access());
                 filter(join.filter(), inner, subplans);
                 text(join.residual(), "Join Filter", both, subplans);
                 guard(join.access().guard(), both);
@@ -273,6 +275,14 @@ final class Explainer {
     private void list(String title, List<String> texts) {
         if (!texts.isEmpty()) {
             lines.add(new PlanStep.Detail(title, List.copyOf(texts), true));
+        }
+    }
+
+    /// Shown where a scan must read every bucket of a hash-sharded index.
+    private void buckets(IndexAccess access) {
+        int buckets = access.spans().stream().mapToInt(IndexAccess.Span::buckets).max().orElse(1);
+        if (buckets > 1) {
+            line("Hash Buckets", Integer.toString(buckets));
         }
     }
 

@@ -28,6 +28,9 @@ public final class CostModel {
 
     private static final double UNCHARGED_RANGES = 512;
 
+    /// Rows read for one more bucket of a range: a seek, and rows beyond a LIMIT. Buckets share their round trips.
+    private static final double BUCKET_ROWS = 14;
+
     private static final double POSTING_BYTES = 24;
 
     /// Searching a document, array or text of one row, and doing so in an index expression such as `to_tsvector`.
@@ -82,6 +85,12 @@ public final class CostModel {
 
     /// @param covering whether a secondary index has all columns that are needed
     public static Cost indexScan(
+            TableDescriptor table, AccessPath path, boolean covering, double entries) {
+        return entries(table, path, covering, entries)
+                .plus(new Cost(path.bucketSeeks() * BUCKET_ROWS, 0, 0, 0));
+    }
+
+    private static Cost entries(
             TableDescriptor table, AccessPath path, boolean covering, double entries) {
         double tableBytes = entries * rowBytes(table.columns().size());
         if (path.isClustered()) {

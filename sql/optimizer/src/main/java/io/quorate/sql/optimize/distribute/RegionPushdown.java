@@ -22,6 +22,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Pushdown;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.ScalarCompiler;
+import io.quorate.sql.row.Buckets;
 import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
@@ -185,7 +186,8 @@ public final class RegionPushdown {
             Arrays.stream(table.positionsOf(table.primary())).forEach(parts::add);
         }
         BitSet unread = Slots.union(wanted, Slots.of(conditionsOf(scan)));
-        List<SqlType> types = new ArrayList<>();
+        List<SqlType> types = new ArrayList<>(Buckets.typesOf(index));
+        int firstPart = types.size();
         for (int i = 0; i < parts.size() && !unread.isEmpty(); i++) {
             SqlType type = table.columns().get(parts.get(i)).type();
             if (!Pushdown.isPortable(type)
@@ -206,7 +208,7 @@ public final class RegionPushdown {
                         types,
                         position ->
                                 new ColumnSource.Key(
-                                        parts.indexOf(position),
+                                        firstPart + parts.indexOf(position),
                                         table.columns().get(position).type()))
                 : scan;
     }

@@ -126,6 +126,15 @@ public final class AccessPath {
         return Math.clamp(seeks, 1, Integer.MAX_VALUE);
     }
 
+    /// How many more ranges than [#seeks] it reads, because they lie in every bucket of a hash-sharded index.
+    public double bucketSeeks() {
+        double seeks = 0;
+        for (Span span : spans) {
+            seeks += (double) span.seeks() * (span.buckets() - 1);
+        }
+        return seeks;
+    }
+
     /// The entries that its spans read, as a fraction of the table's rows.
     public double selectivity(ToDoubleFunction<Expr> estimator) {
         double sum = 0;

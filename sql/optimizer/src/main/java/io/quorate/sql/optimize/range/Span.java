@@ -75,6 +75,19 @@ record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks, boolean 
         return index.unique() && !columns.isEmpty();
     }
 
+    /// In how many buckets each of its ranges must be read.
+    int buckets() {
+        if (index.hashBuckets() == 0 || byRowKey) {
+            return 1;
+        }
+        boolean fixesAllColumns =
+                !columns.isEmpty()
+                        && has(
+                                index.columnIds().size() - 1,
+                                atom -> atom.comparison().isDiscrete());
+        return fixesAllColumns ? 1 : index.hashBuckets();
+    }
+
     Expr predicate() {
         return Exprs.and(
                 columns.stream().flatMap(List::stream).map(Atom::source).distinct().toList());

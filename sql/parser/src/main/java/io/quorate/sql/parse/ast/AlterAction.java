@@ -119,6 +119,9 @@ public sealed interface AlterAction extends Node {
         }
     }
 
+    /// `SPLIT AT BUCKETS`: Quorate's own; each hash-sharded index of the table is split at its buckets.
+    record SplitAtBuckets(int position) implements AlterAction {}
+
     /// `SPLIT AT RANDOM n [SEED s]`: Quorate's own; the table and each index are split at n sampled keys.
     record SplitAtRandom(int count, @Nullable Integer seed, int position) implements AlterAction {}
 

@@ -1,5 +1,6 @@
 package io.quorate.tests.sim.schedules;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -37,7 +38,8 @@ final class Features {
                     new Feature(0.5, Features::wideRows),
                     new Feature(0.4, Features::lists),
                     new Feature(0.4, Features::pages),
-                    new Feature(0.4, Features::tableFunction));
+                    new Feature(0.4, Features::tableFunction),
+                    new Feature(0.35, Features::hashBuckets));
 
     private Features() {}
 
@@ -398,8 +400,10 @@ final class Features {
         g.object(
                 alter + " ADD CONSTRAINT small CHECK (n < 205)",
                 alter + " DROP CONSTRAINT IF EXISTS small");
+        // A unique index of a partitioned table must have the partition key.
+        String columns = g.partitioned.isEmpty() ? "(n)" : "(n, id)";
         g.change(
-                "CREATE " + g.oneOf("", "UNIQUE ") + "INDEX added ON {table} (n)",
+                "CREATE " + g.oneOf("", "UNIQUE ") + "INDEX added ON {table} " + columns,
                 "DROP INDEX IF EXISTS added");
         g.change("ALTER TABLE {table} ALTER n TYPE int USING n + 1", "");
         g.change("TRUNCATE {table} CASCADE", "");
@@ -483,6 +487,21 @@ final class Features {
                 "UPDATE "
                         + table
                         + " SET n = n + (SELECT count(*) FROM rows_from({key})) WHERE id = {key}{returning}");
+    }
+
+    /// Shards keys and indexes before they are split. Indexes that a migration creates stay unsharded.
+    private static void hashBuckets(Grammar g) {
+
+        List<String> sharding = new ArrayList<>();
+        for (String table : g.tables) {
+            for (String index : List.of("_pkey", "_i", "_u")) {
+                sharding.add(
+                        "ALTER INDEX IF EXISTS %s%s SET (hash_buckets = %s)"
+                                .formatted(table, index, g.oneOf("2", "3", "5")));
+            }
+        }
+        g.schema.placement().replaceAll(sql -> sql.replaceFirst("SPLIT AT .*", "SPLIT AT BUCKETS"));
+        g.schema.placement().addAll(0, sharding);
     }
 
     private static void splits(Grammar g) {

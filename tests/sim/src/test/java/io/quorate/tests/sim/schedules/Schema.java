@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 ///
 /// @param tables referenced tables come first
 /// @param definitions the DDL
-/// @param placement statements that only Quorate runs: splits and leader transfers
+/// @param placement statements that only Quorate runs: hash-sharding, splits and leader transfers
 /// @param inserts the statements that add the first rows
 record Schema(
         List<String> tables,

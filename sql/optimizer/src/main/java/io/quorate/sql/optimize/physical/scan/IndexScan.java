@@ -114,11 +114,13 @@ public record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOp
                                 Metadata.rows(scan));
         double fraction =
                 Math.min(1, required.fraction() * (path.rest().isEmpty() ? 1 : PUSHED_FILTER_GAIN));
-        // Regions gain nothing on rows that are all returned, in their order.
+        // Regions gain nothing on rows that are all returned, in their order. They cannot merge
+        // buckets.
         boolean isPushed =
                 path.isClustered()
                         && path.seeks() == 1
-                        && !(required.isOrdered() && path.rest().isEmpty());
+                        && !(required.isOrdered()
+                                && (path.rest().isEmpty() || path.index().hashBuckets() > 0));
         return PlanOutput.of(
                 isPushed && node instanceof PlanNode.IndexScan range
                         ? builder.pushdown()
