@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /// A cluster whose nodes have a fixed capacity, with clients that insert single rows at random as fast as they can.
 final class LoadedCluster implements AutoCloseable {
@@ -56,6 +57,8 @@ final class LoadedCluster implements AutoCloseable {
     private final Limit limit;
     private final long rowNanos;
     private final List<ByteSlice> committed = new ArrayList<>();
+    private final SimRandom random;
+    private final List<Integer> deck = new ArrayList<>();
     private int clientsPerNode;
     private int generation;
     private int clients;
@@ -67,6 +70,7 @@ final class LoadedCluster implements AutoCloseable {
     LoadedCluster(
             long seed, Limit limit, int rowsPerSecond, SplitConfig split, VersionRange release) {
         world = new SimWorld(seed);
+        random = world.random("ranges");
         this.limit = limit;
         rowNanos = 1_000_000_000L / rowsPerSecond;
         Cluster.Layout layout =
@@ -190,15 +194,23 @@ final class LoadedCluster implements AutoCloseable {
         int current = generation;
         for (int client = 0; client < clientsPerNode; client++) {
             String name = "client" + clients++;
-            SimRandom random = world.random(name);
             Runnable inserts =
                     () -> {
                         for (int row = 0; generation == current; row++) {
-                            insert(node, key(random.nextInt(RANGES), name + "-" + row));
+                            insert(node, key(nextRange(), name + "-" + row));
                         }
                     };
             node.env().tasks().start(name, inserts);
         }
+    }
+
+    /// Draws without replacement, for all clients together. A node here serves a thousand times fewer rows in a round than a
+    /// real one, so independent draws would make its use vary by more than the margin that placement allows for noise.
+    private int nextRange() {
+        if (deck.isEmpty()) {
+            IntStream.range(0, RANGES).forEach(deck::add);
+        }
+        return deck.remove(random.nextInt(deck.size()));
     }
 
     private void insert(Cluster.Node node, ByteSlice key) {
