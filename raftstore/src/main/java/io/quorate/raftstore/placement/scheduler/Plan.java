@@ -44,6 +44,10 @@ final class Plan {
 
     final List<PlannedGroup> groups = new ArrayList<>();
     final List<StoreTally> usable = new ArrayList<>();
+
+    /// The nodes that are neither dead nor being decommissioned.
+    final long stayingNodes;
+
     final Targets targets;
     final Slices slices;
     final LeaderZones zones;
@@ -63,6 +67,7 @@ final class Plan {
                 usable.add(store(node));
             }
         }
+        stayingNodes = stores.values().stream().filter(node -> !node.isLeaving()).count();
         Map<GroupId, PlannedGroup> byId = readGroups();
         readDisks();
         readPins(byId);

@@ -65,6 +65,9 @@ final class PlannedGroup {
     /// Whether the group is to merge with another. It is not moved for balance then.
     boolean isPaired;
 
+    /// Whether it is to get its anchor's leader too, so that their slices can merge.
+    boolean takesAnchorsLeader;
+
     /// Whether the [Home] is to lead it.
     boolean belongsHome;
 

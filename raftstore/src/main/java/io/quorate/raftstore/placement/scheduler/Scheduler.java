@@ -135,11 +135,18 @@ public final class Scheduler {
         }
     }
 
-    /// A follower waits while its lead's leader changes, and so moves only once.
+    /// A follower waits while its lead's leader changes, and so moves only once. So does a slice that is to merge.
     private void followLead(PlannedGroup group) {
-        PlannedGroup lead = group.lead;
-        if (lead != null && lead.plannedTarget == null && isToBeLedBy(group, lead.leader)) {
-            plan.transfer(group, lead.leader, Reason.SLICE);
+        PlannedGroup anchor = group.anchor;
+        if (anchor == null || anchor.plannedTarget != null || !isToBeLedBy(group, anchor.leader)) {
+            return;
+        }
+        if (group.lead != null) {
+            plan.transfer(group, anchor.leader, Reason.SLICE);
+        } else if (group.takesAnchorsLeader
+                && group.isReadyOn(anchor.leader)
+                && group.mayBeLedBy(anchor.leader)) {
+            plan.transfer(group, anchor.leader, Reason.MERGE);
         }
     }
 

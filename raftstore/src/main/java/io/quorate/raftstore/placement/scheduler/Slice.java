@@ -27,6 +27,14 @@ final class Slice {
     /// The region whose placement the others follow; null if no region holds this slice alone.
     @Nullable PlannedGroup lead;
 
+    /// Whether all its regions have the leader and the voters of the [#reference].
+    boolean isTogether;
+
+    /// The members with a boundary at the slice's end that no merge is asked for.
+    int keptBoundaries;
+
+    private long bytes = -1;
+
     /// The keys of one member of a slice, as far as they lie in one region.
     record Part(Slice slice, int member, KeySpan keys) {}
 
@@ -44,10 +52,19 @@ final class Slice {
 
     /// The size of the regions that hold this slice alone.
     long bytes() {
-        return regions.stream()
-                .filter(PlannedGroup::isExclusive)
-                .mapToLong(each -> each.bytes)
-                .sum();
+        if (bytes < 0) {
+            bytes =
+                    regions.stream()
+                            .filter(PlannedGroup::isExclusive)
+                            .mapToLong(each -> each.bytes)
+                            .sum();
+        }
+        return bytes;
+    }
+
+    /// Whether its end is still a cut after the merges that are asked for.
+    boolean keepsItsEnd() {
+        return Slices.isCut(keptBoundaries, colocation);
     }
 
     /// The estimated operations per second that a node serves.

@@ -45,7 +45,15 @@ final class Slices {
             region.parts.sort(Comparator.comparing(part -> part.keys().start()));
             assignSamples(region);
         }
-        all.forEach(this::tie);
+        for (Slice slice : all) {
+            tie(slice);
+            PlannedGroup reference = slice.reference();
+            slice.isTogether =
+                    slice.regions.stream()
+                            .allMatch(each ->
+                                    each.leader == reference.leader
+                                            && each.voters.containsAll(reference.voters));
+        }
     }
 
     /// The size from which a slice is cut.
@@ -53,9 +61,14 @@ final class Slices {
         return Math.min(plan.limits().regionBytesMax(), Long.MAX_VALUE / 64) * REGIONS_PER_SLICE;
     }
 
-    /// Whether a slice could get nodes of its own.
+    /// Whether a slice could get nodes of its own. A node that is away for a while counts, or large slices would come and go with it.
     boolean hasSpareNodes(Slice slice) {
-        return plan.usable.size() > slice.reference().wantedVoters;
+        return plan.stayingNodes > slice.reference().wantedVoters;
+    }
+
+    /// Whether a value is a cut if so many members have a boundary there.
+    static boolean isCut(int boundaries, Colocation colocation) {
+        return 2 * boundaries >= colocation.members().size();
     }
 
     /// While a region is missing from the reports, as in an election or a split, the cuts are unknown. The group's regions are
@@ -111,7 +124,7 @@ final class Slices {
                 }
             }
         }
-        counts.values().removeIf(count -> 2 * count < byMember.size());
+        counts.values().removeIf(count -> !isCut(count, colocation));
         return List.copyOf(counts.keySet());
     }
 
@@ -134,6 +147,9 @@ final class Slices {
                             held.endsAfter(end) ? end : held.end());
             region.addPart(new Slice.Part(slice, member, keys));
             slice.regions.add(region);
+            if (end.equals(held.end()) && region.report.mergePartner() == null) {
+                slice.keptBoundaries++;
+            }
         }
     }
 
@@ -156,6 +172,7 @@ final class Slices {
     }
 
     /// A region that was placed by hand is the lead. One that was placed on another node, or has other needs, follows none.
+    /// No region follows another onto a node that is short of space if it can be the other way round.
     private void tie(Slice slice) {
         List<PlannedGroup> own =
                 slice.regions.stream().filter(each -> each.isExclusive() && !each.isHeld).toList();
@@ -167,7 +184,8 @@ final class Slices {
                         .min(
                                 Comparator.<PlannedGroup, Boolean>comparing(
                                                 each -> each.pinned == null)
-                                        .thenComparingInt(each -> each.wantedVoters))
+                                        .thenComparingInt(each -> each.wantedVoters)
+                                        .thenComparingLong(Slices::votersShortOfSpace))
                         .orElseThrow();
         slice.lead = lead;
         for (PlannedGroup region : own) {
@@ -177,5 +195,9 @@ final class Slices {
                 lead.addFollower(region);
             }
         }
+    }
+
+    private static long votersShortOfSpace(PlannedGroup region) {
+        return region.voters.stream().filter(node -> node.isLive && !node.hasSpareRoom).count();
     }
 }

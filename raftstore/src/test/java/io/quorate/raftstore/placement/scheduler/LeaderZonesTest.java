@@ -3,6 +3,7 @@ package io.quorate.raftstore.placement.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.PlacementRules.ZoneRule;
@@ -94,6 +95,24 @@ class LeaderZonesTest {
         cluster.setStatements(2, 100);
         cluster.converge();
         assertThat(cluster.leaders()).containsExactly(1);
+    }
+
+    /// The right region cannot get its neighbour's replica on the full node.
+    @Test
+    void aLeaderStaysInItsZoneWhileItsMergeCannotBegin() {
+        ModelCluster cluster = new ModelCluster(1);
+        cluster.addNodes(6, 3);
+        cluster.addRegion();
+        cluster.splitAt(ByteSlice.of(5));
+        cluster.moveReplica(ByteSlice.of(5), 2, 5);
+        cluster.moveLeader(ByteSlice.of(5), 5);
+        cluster.moveLeader(ByteSlice.of(1), 3);
+        cluster.full.add(new NodeId(2));
+        cluster.rules = new PlacementRules(List.of(), "zone2", List.of());
+        cluster.pin(cluster.regionOf(ByteSlice.of(1)));
+        cluster.mergesAt = _ -> true;
+        cluster.converge();
+        assertThat(cluster.regionOf(ByteSlice.of(5)).leader().value()).isEqualTo(5);
     }
 
     private static ZoneRule rule(int from, int to, String zone) {

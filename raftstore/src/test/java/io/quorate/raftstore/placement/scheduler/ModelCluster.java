@@ -20,6 +20,8 @@ import io.quorate.raftstore.placement.report.Roster;
 import io.quorate.raftstore.placement.report.StoreReport;
 import io.quorate.raftstore.placement.report.Usage;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +43,19 @@ final class ModelCluster {
     /// Longer than anything that the [Home] waits for.
     private static final int QUIET_ROUNDS = 32;
 
+    /// A region that was split wants no merge for so long.
+    private static final int MERGE_IDLE_ROUNDS = 20;
+
+    /// In the order of their ids.
     final List<GroupReport> groups = new ArrayList<>();
+
     private final TreeMap<NodeId, Roster.Sight> nodes = new TreeMap<>();
     private final List<StoreReport.Pin> pins = new ArrayList<>();
     private final SplittableRandom random;
     private final Home home = new Home(new NodeId(3));
     private final TreeMap<NodeId, Long> statements = new TreeMap<>();
+    private final Map<GroupId, Long> splitRounds = new HashMap<>();
+    private long nextId = 2;
     private long rounds;
     int replicaMoves;
     int transfers;
@@ -59,6 +69,16 @@ final class ModelCluster {
 
     /// The load at which a node is fully used.
     long capacity = Long.MAX_VALUE;
+
+    /// The boundaries that regions without load want to merge away; null for none.
+    @Nullable Predicate<ByteSlice> mergesAt;
+
+    ReplicaPolicy policy = ReplicaPolicy.DEFAULT;
+
+    /// The nodes without spare room, and those without any.
+    final Set<NodeId> shortOfSpace = new HashSet<>();
+
+    final Set<NodeId> full = new HashSet<>();
 
     boolean isOneHost;
 
@@ -97,7 +117,7 @@ final class ModelCluster {
             KeySpan keys = new KeySpan(ByteSlice.EMPTY, null);
             groups.add(
                     new GroupReport(
-                            new GroupId(groups.size() + 2),
+                            new GroupId(nextId++),
                             leader,
                             1,
                             Membership.ofVoters(voters),
@@ -126,14 +146,22 @@ final class ModelCluster {
         GroupReport left = groups.get(place);
         assertThat(key).isGreaterThan(left.keys().start());
         groups.set(place, with(left, left.id(), new KeySpan(left.keys().start(), key), 0));
-        groups.add(
-                with(left, new GroupId(groups.size() + 2), new KeySpan(key, left.keys().end()), 0));
+        groups.add(with(left, new GroupId(nextId++), new KeySpan(key, left.keys().end()), 0));
+        splitRounds.put(left.id(), rounds);
+        splitRounds.put(groups.getLast().id(), rounds);
         splits++;
     }
 
     void moveLeader(ByteSlice key, int node) {
         GroupReport group = regionOf(key);
         groups.set(placeOf(group.id()), with(group, new NodeId(node), group.members()));
+    }
+
+    void moveReplica(ByteSlice key, int from, int to) {
+        GroupReport group = regionOf(key);
+        List<NodeId> voters = new ArrayList<>(group.members().voters());
+        voters.set(voters.indexOf(new NodeId(from)), new NodeId(to));
+        groups.set(placeOf(group.id()), with(group, group.leader(), Membership.ofVoters(voters)));
     }
 
     private static boolean contains(GroupReport group, ByteSlice key) {
@@ -153,6 +181,56 @@ final class ModelCluster {
                     group -> with(group, group.id(), group.keys(), byGroup.get(group.id()).size()));
         }
         return byGroup;
+    }
+
+    /// Has idle regions name their right neighbours, and merges one pair that needs no permit.
+    private void seekPartners(Predicate<ByteSlice> isMergeable) {
+        Map<ByteSlice, GroupReport> starts = new HashMap<>();
+        groups.forEach(group -> starts.put(group.keys().start(), group));
+        for (GroupReport left : groups) {
+            GroupReport right = starts.get(left.keys().end());
+            boolean wants =
+                    right != null
+                            && isIdle(left)
+                            && isIdle(right)
+                            && isMergeable.test(right.keys().start());
+            if (wants
+                    && !rules.isColocated(new KeySpan(left.keys().start(), right.keys().end()))
+                    && merge(left, right)) {
+                seekPartners(isMergeable);
+                return;
+            }
+            groups.set(
+                    placeOf(left.id()),
+                    new GroupReport(
+                            left.id(),
+                            left.leader(),
+                            left.term(),
+                            left.members(),
+                            left.keys(),
+                            left.load(),
+                            true,
+                            wants ? right.id() : null));
+        }
+    }
+
+    private boolean isIdle(GroupReport group) {
+        return group.load() == 0
+                && rounds - splitRounds.getOrDefault(group.id(), 0L) >= MERGE_IDLE_ROUNDS;
+    }
+
+    private boolean merge(GroupReport left, GroupReport right) {
+        boolean isReady =
+                Set.copyOf(left.members().all()).equals(Set.copyOf(right.members().all()))
+                        && left.members().all().stream().allMatch(this::isLive)
+                        && right.keys().start().equals(left.keys().end());
+        if (isReady) {
+            groups.set(
+                    placeOf(left.id()),
+                    with(left, left.id(), new KeySpan(left.keys().start(), right.keys().end()), 0));
+            groups.remove(placeOf(right.id()));
+        }
+        return isReady;
     }
 
     void decommission(int node) {
@@ -237,8 +315,8 @@ final class ModelCluster {
                         leaders,
                         load,
                         false,
-                        true,
-                        true,
+                        !full.contains(node),
+                        !full.contains(node) && !shortOfSpace.contains(node),
                         false,
                         0,
                         tellsUsage ? usage : null,
@@ -246,13 +324,20 @@ final class ModelCluster {
         nodes.put(node, new Roster.Sight(record(node), Liveness.LIVE, true, stats));
     }
 
-    private static int placeOf(GroupId group) {
-        return Math.toIntExact(group.value() - 2);
+    /// Negative if it was merged away.
+    private int placeOf(GroupId group) {
+        return Collections.binarySearch(
+                groups,
+                with(groups.getFirst(), group, groups.getFirst().keys(), 0),
+                Comparator.comparing(GroupReport::id));
     }
 
     /// Begins a round.
     ClusterState state() {
         Map<GroupId, List<ByteSlice>> samples = readRequests();
+        if (mergesAt != null) {
+            seekPartners(mergesAt);
+        }
         TreeMap<NodeId, StoreReport> reports = new TreeMap<>();
         for (NodeId node : nodes.keySet()) {
             if (isLive(node)) {
@@ -292,7 +377,7 @@ final class ModelCluster {
                 new Roster(nodes),
                 List.copyOf(reports.values()),
                 PlacementConfig.STANDARD,
-                ReplicaPolicy.DEFAULT,
+                policy,
                 rules,
                 limits,
                 goal,
@@ -330,6 +415,9 @@ final class ModelCluster {
 
     private void apply(Operator operator) {
         int place = placeOf(operator.group());
+        if (place < 0) {
+            return;
+        }
         GroupReport group = groups.get(place);
         switch (operator.step()) {
             case Operator.TransferLeader(NodeId target, Operator.Reason reason) -> {
@@ -343,8 +431,11 @@ final class ModelCluster {
             case Operator.ChangeMembers(MemberChange change) ->
                     groups.set(place, with(group, group.leader(), changed(group, change)));
             case Operator.Split(List<ByteSlice> keys) -> keys.forEach(this::splitAt);
-            case Operator.PermitMerge permit ->
-                    throw new AssertionError("nothing merges: " + permit);
+            case Operator.PermitMerge(GroupId partner) -> {
+                if (placeOf(partner) >= 0) {
+                    merge(group, groups.get(placeOf(partner)));
+                }
+            }
             case Operator.Evict evict -> throw new AssertionError("nothing is stale: " + evict);
         }
     }
@@ -368,7 +459,12 @@ final class ModelCluster {
                                 .isTrue();
             }
         }
-        assertThat(voters).hasSize(3).contains(group.leader());
+        assertThat(voters)
+                .hasSizeBetween(
+                        3,
+                        Math.max(
+                                Math.max(3, policy.replicasMax()), group.members().voters().size()))
+                .contains(group.leader());
         assertThat(voters.stream().filter(this::isLive).count()).isGreaterThanOrEqualTo(2);
         return new Membership(voters, List.of(), learners, List.of(), false);
     }

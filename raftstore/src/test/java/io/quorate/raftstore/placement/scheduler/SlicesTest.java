@@ -3,8 +3,9 @@ package io.quorate.raftstore.placement.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.raftstore.api.GroupId;
+import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.placement.report.GroupReport;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -152,15 +153,102 @@ class SlicesTest {
         assertThat(permitsMerge(cluster)).isFalse();
     }
 
+    @Test
+    void noMergeIsPermittedWhileAVoterIsDown() {
+        ModelCluster cluster = cutAt(30);
+        cluster.kill(1);
+        assertThat(permitsMerge(cluster)).isFalse();
+    }
+
+    @Test
+    void idleSlicesMergeIntoOneRegionFromWhereverTheyAre() {
+        for (int seed = 0; seed < (Boolean.getBoolean("quorate.full") ? 100 : 2); seed++) {
+            Tenants group = new Tenants(6 - seed % 5);
+            ModelCluster cluster = spreadAndIdle(seed, 9 + seed % 4, seed % 2 == 0 ? 1 : 3, group);
+            cluster.mergesAt = _ -> true;
+            cluster.converge();
+            assertThat(cluster.groups).as("seed %d", seed).hasSize(1);
+        }
+    }
+
+    /// Half of the members keep their boundaries, as large tables do, or those that were split by hand.
+    @Test
+    void slicesWhoseCutsStayAreNotMovedForMerges() {
+        ModelCluster cluster = spreadAndIdle(1, 9, 1, GROUP);
+        cluster.groupBytes = _ -> 50L << 20;
+        cluster.converge();
+        int moves = cluster.replicaMoves;
+        cluster.mergesAt = key -> key.compareTo(GROUP.members().get(2).start()) >= 0;
+        cluster.converge();
+        assertTogether(cluster, GROUP, "");
+        assertThat(cluster.replicaMoves).isEqualTo(moves);
+    }
+
+    @Test
+    void aSliceIsNotCopiedToANodeThatIsShortOfSpace() {
+        ModelCluster cluster = cutAt(30);
+        cluster.addNodes(1, 1);
+        cluster.shortOfSpace.add(new NodeId(4));
+        cluster.moveReplica(Tenants.key(0, 40), 1, 4);
+        cluster.converge();
+        assertTogether(cluster, GROUP, "");
+        assertThat(cluster.groups).noneMatch(each -> each.members().contains(new NodeId(4)));
+    }
+
+    @Test
+    void aTenantThatIsTooLargeForOneNodeStaysSpreadWhileANodeIsFull() {
+        ModelCluster cluster = cluster(1, 4, 1);
+        IntStream.range(1, 50).forEach(row -> cluster.splitAt(ByteSlice.of(2, 7, row)));
+        cluster.groupBytes = group -> group.keys().start().length() == 3 ? 400L << 20 : 0;
+        cluster.converge();
+        cluster.full.add(new NodeId(4));
+        assertThat(new Plan(cluster.state()).groups)
+                .filteredOn(group -> group.bytes > 0)
+                .allMatch(PlannedGroup::isIndependent);
+    }
+
+    @Test
+    void aMemberWithMoreReplicasHasThoseOfItsSliceAmongThem() {
+        for (int member : List.of(0, 2)) {
+            ModelCluster cluster = cluster(member, 9, 3);
+            KeySpan keys = GROUP.members().get(member);
+            cluster.splitAt(keys.start());
+            cluster.splitAt(keys.end());
+            cluster.policy = new ReplicaPolicy(List.of(new ReplicaPolicy.Rule(keys, 5)));
+            load(cluster, GROUP, _ -> 2, 5);
+            cluster.converge();
+            cluster.decommission(2);
+            cluster.converge();
+            for (int tenant = 0; tenant < TENANTS; tenant++) {
+                GroupReport wide = cluster.regionOf(Tenants.key(member, tenant));
+                GroupReport other = cluster.regionOf(Tenants.key(3, tenant));
+                assertThat(wide.members().voters())
+                        .hasSize(5)
+                        .containsAll(other.members().voters());
+                assertThat(wide.leader()).isEqualTo(other.leader());
+            }
+            cluster.policy = ReplicaPolicy.DEFAULT;
+            cluster.converge();
+            assertTogether(cluster, GROUP, "with equal replicas");
+        }
+    }
+
     private static boolean permitsMerge(ModelCluster cluster) {
-        GroupReport left = cluster.regionOf(Tenants.key(1, 0));
-        GroupId right = cluster.regionOf(Tenants.key(1, 30)).id();
-        cluster.groups.set(
-                cluster.groups.indexOf(left),
-                new GroupReport(
-                        left.id(), left.leader(), 1, left.members(), left.keys(), 0, true, right));
-        return Scheduler.plan(cluster.state()).stream()
-                .anyMatch(operator -> operator.step().equals(new Operator.PermitMerge(right)));
+        cluster.mergesAt = key -> key.length() == 2;
+        return IntStream.range(0, 30)
+                .mapToObj(_ -> Scheduler.plan(cluster.state()))
+                .flatMap(List::stream)
+                .anyMatch(operator -> operator.step() instanceof Operator.PermitMerge);
+    }
+
+    /// A cluster whose load has spread the group, and then ended.
+    private static ModelCluster spreadAndIdle(long seed, int nodes, int zones, Tenants group) {
+        ModelCluster cluster = cluster(seed, nodes, zones);
+        cluster.rules = group.rules();
+        load(cluster, group, _ -> 2, 0.6 * nodes);
+        cluster.converge();
+        cluster.requests = List.of();
+        return cluster;
     }
 
     private static ModelCluster cutAt(int tenant) {
