@@ -197,6 +197,42 @@ class DumpTest {
         quorate.run("dropdb", "dump_sharded_copy");
     }
 
+    /// The table that joins by its label comes first in the dump, and gets its primary key last.
+    @Test
+    void groupsAndZonesAreRestored(@TempDir Path folder) throws IOException, InterruptedException {
+        quorate.run("createdb", "dump_placed");
+        quorate.psql(
+                "dump_placed",
+                "-c",
+                """
+                ALTER DATABASE dump_placed SET leader_zone = 'eu-1';
+                CREATE TABLE tenant (id int PRIMARY KEY) WITH (colocation_group = 'it''s, a=b');
+                CREATE TABLE audit (tenant int PRIMARY KEY) WITH (colocation_group = 'it''s, a=b');
+                CREATE TABLE apart (tenant int PRIMARY KEY REFERENCES tenant) WITH (colocate = off);
+                CREATE TABLE event (tenant int PRIMARY KEY REFERENCES tenant) PARTITION BY HASH (tenant) WITH (leader_zone = 'US 1');
+                CREATE TABLE event0 PARTITION OF event FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+                CREATE MATERIALIZED VIEW total WITH (leader_zone = 'asia') AS SELECT 1
+                """);
+        String[] describe = {
+            "-tc",
+                    "SELECT colocation_group, table_name, leader_zone FROM quorate_internal.colocation_groups ORDER BY 2",
+            "-c",
+                    "SELECT relname, reloptions FROM pg_class WHERE reloptions IS NOT NULL AND relnamespace = 'public'::regnamespace ORDER BY 1",
+            "-c", "SHOW leader_zone"
+        };
+        String before = quorate.psql("dump_placed", describe);
+        assertThat(before)
+                .contains(
+                        "it's, a=b|audit|US 1", "|event0|US 1", "total|{leader_zone=asia}", "eu-1")
+                .doesNotContain("|apart|");
+
+        String dump = folder.resolve("dump.sql").toString();
+        quorate.run("pg_dump", "--create", "--clean", "--file=" + dump, "dump_placed");
+        quorate.psql("postgres", "-f", dump);
+        assertThat(quorate.psql("dump_placed", describe)).isEqualTo(before);
+        quorate.run("dropdb", "dump_placed");
+    }
+
     @TestFactory
     Stream<DynamicTest> aRestoredDumpIsEqual(@TempDir Path folder) {
         List<List<Server>> directions =

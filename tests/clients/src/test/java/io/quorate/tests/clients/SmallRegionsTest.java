@@ -56,7 +56,7 @@ class SmallRegionsTest {
                     .hasSizeGreaterThan(10)
                     .anyMatch(row ->
                             row.matches(
-                                    "\\d+\\|big/\\d+\\|big/\\d+\\|[123]\\|\\{1,2,3}\\|\\d+\\|\\d+"))
+                                    "\\d+\\|big/\\d+\\|big/\\d+\\|[123]\\|\\{1,2,3}\\|\\d+\\|\\d+\\|null\\|null\\|null"))
                     .anyMatch(row -> row.contains("big@big_k/"));
             List<String> all = Rows.query(other, "SHOW REGIONS");
             assertThat(all.getFirst()).startsWith("2|null|");

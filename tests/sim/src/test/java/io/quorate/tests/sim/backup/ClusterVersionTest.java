@@ -137,11 +137,23 @@ final class ClusterVersionTest {
     }
 
     @Test
-    void backupOfVersionFourIsRefusedAtVersionThree(@TempDir Path directory) {
+    void backupAndParametersOfVersionFourAreRefusedOnlyAtVersionThree(@TempDir Path directory) {
         try (BackupCluster source = new BackupCluster(0, 0, new VersionRange(2, 4))) {
             source.client(() -> {
-                source.sql("CREATE TABLE t (k int)");
+                source.sql("CREATE TABLE t (k int) WITH (colocate = off, leader_zone = a)");
+                source.sql("ALTER DATABASE quorate SET leader_zone = b");
+                source.sql("ALTER SYSTEM SET leader_zone = c");
                 source.backup(directory, false, Duration.ZERO);
+                return true;
+            });
+        }
+        try (BackupCluster same = new BackupCluster(1, 1, new VersionRange(2, 4))) {
+            same.client(() -> {
+                same.restore(directory, null);
+                assertThat(same.sql("SELECT unnest(reloptions) FROM pg_class WHERE relname = 't'"))
+                        .containsExactly("colocate=off", "leader_zone=a");
+                assertThat(same.sql("SHOW leader_zone")).containsExactly("b");
+                assertThat(same.sql(0, "postgres", "SHOW leader_zone")).containsExactly("c");
                 return true;
             });
         }

@@ -39,6 +39,8 @@ class GroupStatementsTest extends SqlOnNodes {
                 1,
                 "CREATE INDEX nulls_first ON lines (tenant NULLS FIRST, abs(n)) WHERE n > 0",
                 "CREATE INDEX descending ON lines (tenant DESC)",
+                "CREATE INDEX sharded ON lines (tenant) WITH (hash_buckets = 2)",
+                "CREATE TABLE hashed (id int PRIMARY KEY WITH (hash_buckets = 2) REFERENCES tenants)",
                 "CREATE INDEX computed ON lines ((tenant + 1))",
                 "CREATE TABLE second (id int, tenant int REFERENCES tenants, PRIMARY KEY (id, tenant))",
                 "CREATE TABLE keyless (tenant int REFERENCES tenants)",
@@ -70,7 +72,7 @@ class GroupStatementsTest extends SqlOnNodes {
 
         run(
                 1,
-                "DROP TABLE lines, orders",
+                "DROP TABLE lines, orders, hashed",
                 "CREATE TABLE events (tenant int REFERENCES tenants, day int, PRIMARY KEY (tenant, day)) PARTITION BY LIST (day)",
                 "CREATE TABLE day1 PARTITION OF events FOR VALUES IN (1)",
                 "CREATE TABLE day2 PARTITION OF events FOR VALUES IN (2) WITH (colocate = on)",
@@ -80,6 +82,14 @@ class GroupStatementsTest extends SqlOnNodes {
         assertThat(members()).isEqualTo("events day1 day2 marks");
         run(1, "ALTER TABLE tenants RESET (colocate)", "ALTER TABLE events SET (colocate = off)");
         assertThat(members()).isEqualTo("tenants day2 tenants");
+        run(
+                1,
+                "BEGIN",
+                "CREATE INDEX by_tenant ON events (tenant)",
+                "ALTER INDEX by_tenant SPLIT AT (3)",
+                "COMMIT");
+        assertThat(regions("events")).contains("day1@day1_tenant_idx/3 null", "day2/3 [3,)");
+        assertThat(regions("tenants")).containsExactly("tenants (,3)", "tenants/3 [3,)");
 
         for (String bad :
                 List.of(
