@@ -110,9 +110,9 @@ start_postgres() {
 start_node() { # number; of three processes
   local first=${peer_port:-$((q_port + 3))} # a script sets peer_port to put a proxy between the nodes
   local peers=1=127.0.0.1:$first,2=127.0.0.1:$((first + 1)),3=127.0.0.1:$((first + 2))
-  # A script sets metrics_port to find the metrics.
+  # A script sets metrics_port to find the metrics, and the array node_options for further options.
   "$quorate" node --id "$1" --data "$q_folder/q$1" --listen "127.0.0.1:$((q_port + 2 + $1))" \
-    ${metrics_port:+--http-port "$((metrics_port + $1 - 1))"} \
+    ${metrics_port:+--http-port "$((metrics_port + $1 - 1))"} ${node_options:+"${node_options[@]}"} \
     --peers "$peers" --pg-port "$((q_port + $1 - 1))" >"$q_folder/q$1.log" 2>&1 &
   disown # one that is killed is no news
   started+=($!)
