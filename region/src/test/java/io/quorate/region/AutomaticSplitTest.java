@@ -122,6 +122,17 @@ class AutomaticSplitTest {
         assertThat(regions().getLast().region().range().start()).isBetween(key(400), key(600));
     }
 
+    /// As the inserts into a hash-sharded key.
+    @Test
+    void ascendingKeysInSeveralBucketsSplitARegionBetweenTheirEnds() {
+        start(BY_LOAD);
+        Random random = new Random(1);
+        work(step -> commit(List.of(put(2_000 * random.nextInt(4) + step, 1))));
+
+        assertThat(regions()).hasSize(2);
+        assertThat(regions().getLast().region().range().start()).isBetween(key(2_000), key(6_000));
+    }
+
     @Test
     void loadThatASplitWouldNotDivideLeavesTheRegionWhole() {
         start(BY_LOAD);

@@ -64,7 +64,7 @@ final class BucketMerge implements RowCursor {
         /// What is left to fetch; null for nothing.
         private @Nullable KeyRange rest;
 
-        /// The columns at which the scan of the range begins; null for the first or last of all.
+        /// The key at which the scan of the range begins; null for the end of its bucket.
         private final @Nullable ByteSlice bound;
 
         private final Deque<KeyValue> rows = new ArrayDeque<>(0);
@@ -94,7 +94,7 @@ final class BucketMerge implements RowCursor {
         order = reverse ? Buckets.BY_COLUMNS.reversed() : Buckets.BY_COLUMNS;
         List<Part> parts = new ArrayList<>(ranges.size());
         ranges.forEach(range -> parts.add(new Part(range, reverse)));
-        parts.sort(Comparator.comparing(part -> part.bound, Comparator.nullsFirst(order)));
+        parts.sort(this::compareBounds);
         unopened = new ArrayDeque<>(parts);
         ready =
                 new PriorityQueue<>(
@@ -105,6 +105,12 @@ final class BucketMerge implements RowCursor {
                         ? Math.max(FIRST_PAGE_ROWS_MIN, FIRST_ROUND_ROWS / sharers)
                         : Math.clamp(2L * expectedRows / sharers + SPARE_ROWS, 1, expectedRows);
         openedRanges = expectedRows == 0 ? OPENED_RANGES_MAX : buckets;
+    }
+
+    private int compareBounds(Part one, Part other) {
+        return one.bound == null || other.bound == null
+                ? Boolean.compare(other.bound == null, one.bound == null)
+                : order.compare(one.bound, other.bound);
     }
 
     @Override
