@@ -11,8 +11,29 @@ import io.quorate.tso.api.Timestamp;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RegionEntryTest {
+    /// Type 3 is the one that earlier releases read.
+    @ParameterizedTest
+    @CsvSource({"false, 3", "true, 12"})
+    void aPrewriteSaysWhetherItsKeysHadLocks(boolean foundNoLocks, int type) {
+        EngineBatch batch = new EngineBatch();
+        batch.put(Family.LOCK, ByteSlice.utf8("key"), ByteSlice.utf8("lock"));
+        ByteSlice bytes =
+                new RegionEntry.Write(
+                                new RegionEpoch(1, 1),
+                                new Timestamp(2),
+                                batch,
+                                Map.of(),
+                                foundNoLocks)
+                        .encode();
+        assertThat((int) bytes.get(1)).isEqualTo(type);
+        assertThat(((RegionEntry.Write) RegionEntry.decode(bytes)).foundNoLocks())
+                .isEqualTo(foundNoLocks);
+    }
+
     @Test
     void aLargeEntryIsEncodedWithoutACopy() {
         EngineBatch batch = new EngineBatch();
