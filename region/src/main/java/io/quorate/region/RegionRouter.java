@@ -30,6 +30,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.internal.KnownRoutes;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCallCodec;
 import io.quorate.region.internal.RegionCaller;
@@ -56,7 +57,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// What it knows of borders and leaders is soft state: stores correct it when it is wrong. A region
 /// led from this node is called directly, on the caller's thread.
-public final class RegionRouter implements RegionClient, RegionCaller {
+public final class RegionRouter implements RegionClient, RegionCaller, KnownRoutes {
     private static final Logger log = LoggerFactory.getLogger(RegionRouter.class);
 
     /// How long one try may take, waiting for locks aside. Shorter than a client's patience, so that a
@@ -177,6 +178,21 @@ public final class RegionRouter implements RegionClient, RegionCaller {
     public boolean isLedHere(ByteSlice key) {
         RegionLocation known = cache.find(key);
         return local != null && known != null && env.node().equals(known.leader());
+    }
+
+    @Override
+    public @Nullable RegionLocation knownRoute(ByteSlice key) {
+        return finder.findWithoutWaiting(key);
+    }
+
+    @Override
+    public void learn(RegionLocation route) {
+        cache.learn(route.region(), route.leader());
+    }
+
+    @Override
+    public void forgetLeader(RegionDescriptor region) {
+        cache.learnLeader(region, null);
     }
 
     @Override

@@ -1,12 +1,15 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.internal.RegionCall;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.Transaction;
@@ -14,8 +17,8 @@ import io.quorate.txn.api.TransactionManager.Outcome;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.Backoff;
+import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.collect.RunningTransactions;
-import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.leaf.ReceiptSlots;
 import io.quorate.txn.leaf.Seed;
@@ -63,6 +66,11 @@ final class Leaves implements LeafTransactions {
     }
 
     @Override
+    public boolean leadsOracle(NodeId node) {
+        return node.equals(services.oracleLeader().node());
+    }
+
+    @Override
     public Leaf beginLeaf(ByteSlice seed) {
         return new LeafTransaction(services, Seed.decode(seed));
     }
@@ -97,14 +105,11 @@ final class Leaves implements LeafTransactions {
     }
 
     private record WholeTransaction(
-            InternalTransaction transaction, Receipt receipt, Timestamp unusedTimestamp)
+            PercolatorTransaction transaction, Receipt receipt, Timestamp unusedTimestamp)
             implements Whole {
         @Override
         public void putReceipt(ByteSlice result) {
-            ByteWriter value = new ByteWriter(Long.BYTES + result.length());
-            value.putLong(receipt.start().value());
-            value.putRaw(result);
-            transaction.overwrite(receipt.key(), value.intoSlice(), unusedTimestamp);
+            transaction.putReceipt(receipt.key(), result, unusedTimestamp);
         }
     }
 
@@ -161,12 +166,24 @@ final class Leaves implements LeafTransactions {
         throw new OutcomeToken(receipt.start(), receipt.key()).unknown(why);
     }
 
-    /// Null if a request from before a restart of this node has overwritten it.
+    /// Null if its region does not answer.
     private @Nullable ByteSlice read(Receipt receipt) {
-        ByteSlice value =
-                PercolatorTransaction.at(services.oracle().next(), services).get(receipt.key());
-        return value != null && new ByteReader(value).getLong() == receipt.start().value()
-                ? value.slice(Long.BYTES)
+        SendResult sent =
+                services.calls()
+                        .call(
+                                receipt.key(),
+                                RegionCalls.TIMEOUT_NANOS,
+                                header ->
+                                        RegionCall.receipt(
+                                                new RegionRequest.Get(
+                                                        header,
+                                                        List.of(receipt.key()),
+                                                        Integer.MAX_VALUE,
+                                                        receipt.start(),
+                                                        List.of(),
+                                                        List.of())));
+        return sent instanceof SendResult.Answered(RegionReply.Answer answer)
+                ? RegionCalls.as(RegionReply.Values.class, answer).values().getFirst()
                 : null;
     }
 }

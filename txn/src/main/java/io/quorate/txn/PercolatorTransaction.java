@@ -112,10 +112,14 @@ final class PercolatorTransaction implements InternalTransaction {
         transaction.lifetime.startAt(receipt.start());
         transaction.lifetime.importSnapshot(now);
         transaction.snapshots.choose(now);
-        transaction.end.choosePrimary(receipt.key());
         transaction.locks.fixTimeout(LeafTransaction.WAIT_MILLIS_MAX);
         transaction.shownStart = now;
         return transaction;
+    }
+
+    /// See [TransactionEnd#putReceipt].
+    void putReceipt(ByteSlice key, ByteSlice value, Timestamp since) {
+        end.putReceipt(key, value, since);
     }
 
     TransactionParts parts() {
@@ -204,6 +208,11 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public void acceptRecentSnapshot(boolean isFresh) {
+        snapshots.acceptRecent(isFresh);
+    }
+
+    @Override
     public void setPlanCheck(BooleanSupplier isValid) {
         isPlanValid = isValid;
     }
@@ -240,6 +249,7 @@ final class PercolatorTransaction implements InternalTransaction {
         int entered = buffer.mark();
         NestedWrites earlier = nestedWrites;
         BooleanSupplier ownPlan = isPlanValid;
+        snapshots.refuseRecent();
         Runnable resumeView = nesting == Nesting.SAME_VIEW ? () -> {} : snapshots.suspend();
         boolean wasBlind = writes.isBlind();
         Runnable resumeLocking = locking.suspend();

@@ -211,10 +211,11 @@ final class RowLocking {
             }
             return value;
         }
+        HeldLock before = locks.held(key);
         boolean inOneStep =
                 options.isolation() == Isolation.READ_COMMITTED
                         && buffer.get(key) == null
-                        && locks.held(key) == null
+                        && (before == null || snapshots.timestampIfChosen() == null)
                         && services.env().allows(Shortcut.LOCK_NEWEST);
         if (!inOneStep) {
             ByteSlice seen = reads.get(key);
@@ -237,6 +238,9 @@ final class RowLocking {
                 read == null ? Timestamp.max(lifetime.start(), services.oracle().lastSeen()) : read;
         ByteSlice value = locks.takeNewest(key, new HeldLock(mode, least));
         snapshots.countKeyRead();
+        if (value == null && before != null) {
+            locks.verify(List.of(key));
+        }
         HeldLock held = locks.held(key);
         if (held != null && held.since().isAfter(least)) {
             snapshots.markAheadOfOracle();

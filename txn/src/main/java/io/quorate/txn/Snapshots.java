@@ -1,6 +1,7 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Shortcut;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
@@ -48,6 +49,9 @@ final class Snapshots {
 
     private boolean hasNestedSnapshots;
 
+    /// Whether the running statement reads at the last timestamp that this node has seen, instead of drawing one.
+    private boolean acceptsRecent;
+
     Snapshots(
             Services services,
             Isolation isolation,
@@ -68,7 +72,10 @@ final class Snapshots {
         if (!isPerStatement) {
             return choose(lifetime.transactionSnapshot());
         }
-        StatementView.Snapshot drawn = draw();
+        StatementView.Snapshot drawn =
+                acceptsRecent
+                        ? checked(Timestamp.max(lifetime.start(), services.oracle().lastSeen()))
+                        : draw();
         view = drawn;
         return drawn;
     }
@@ -79,12 +86,37 @@ final class Snapshots {
         if (isShared) {
             throw Conflicts.newerRow(false);
         }
-        Timestamp now = lifetime.hasStarted() ? services.oracle().next() : lifetime.start();
-        StatementView.Snapshot drawn = new StatementView.Snapshot(now, newReader(now, null));
+        return checked(lifetime.hasStarted() ? services.oracle().next() : lifetime.start());
+    }
+
+    private StatementView.Snapshot checked(Timestamp at) {
+        StatementView.Snapshot drawn = new StatementView.Snapshot(at, newReader(at, null));
         if (planCheck != null && isPerStatement) {
             runAt(drawn, planCheck);
         }
         return drawn;
+    }
+
+    /// See [io.quorate.txn.internal.InternalTransaction#acceptRecentSnapshot].
+    void acceptRecent(boolean isFresh) {
+        acceptsRecent =
+                isPerStatement
+                        && lifetime.hasStarted()
+                        && !(view instanceof StatementView.Snapshot)
+                        && !services.env().node().equals(services.oracleLeader().node())
+                        && services.env().allows(Shortcut.RECENT_SNAPSHOT);
+        if (acceptsRecent && isFresh) {
+            snapshot();
+            acceptsRecent = false;
+        }
+    }
+
+    /// Before a function runs statements: they must see all that has committed.
+    void refuseRecent() {
+        if (acceptsRecent) {
+            acceptsRecent = false;
+            view = StatementView.UNCHOSEN;
+        }
     }
 
     /// Runs a statement with a check of its plan, which each new snapshot has to pass.
@@ -162,6 +194,7 @@ final class Snapshots {
     /// At READ COMMITTED, makes later reads see all that has committed by now. At every level it starts the transaction,
     /// unless that [is put off][#isStartDeferred].
     void renew() {
+        acceptsRecent = false;
         if (isShared) {
             throw Conflicts.newerRow(false);
         }
@@ -216,6 +249,7 @@ final class Snapshots {
             boolean hasBegunSince =
                     suspended instanceof StatementView.Initial
                             && !(view instanceof StatementView.Initial);
+            acceptsRecent = false;
             view = hasBegunSince ? StatementView.UNCHOSEN : suspended;
             planCheck = check;
             isUsed = wasUsed;

@@ -8,6 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.OracleContact;
@@ -46,8 +47,8 @@ final class TransactionEnd {
     private final TransactionReads reads;
     private final TransactionWrites writes;
 
-    /// Null where any key will do.
-    private @Nullable ByteSlice chosenPrimary;
+    /// The primary key of a forwarded statement's commit, and what its lock carries. Null in any other transaction.
+    private @Nullable KeyValue receipt;
 
     TransactionEnd(
             Services services,
@@ -68,9 +69,17 @@ final class TransactionEnd {
         this.writes = writes;
     }
 
-    /// The transaction writes this key if it writes any, and locks it first if it locks any.
-    void choosePrimary(ByteSlice key) {
-        chosenPrimary = key;
+    /// Makes a key the primary, and has the commit store a value with its lock. A pessimistic transaction has locked it first.
+    ///
+    /// @param since a timestamp after the key's last use
+    void putReceipt(ByteSlice key, ByteSlice value, Timestamp since) {
+        if (buffer.has(key)) {
+            throw Conflicts.rolledBack("a row has the key of its receipt", false);
+        }
+        if (locks.held(key) == null) {
+            locks.note(key, RowLock.NO_KEY_UPDATE, since);
+        }
+        receipt = new KeyValue(key, value);
     }
 
     Timestamp commit(Supplier<Timestamp> maxCommit) {
@@ -149,9 +158,10 @@ final class TransactionEnd {
         WriteSet written = WriteSet.of(buffer, locks);
         ByteSlice held = locks.primary();
         ByteSlice primary =
-                held != null
-                        ? held
-                        : chosenPrimary != null ? chosenPrimary : written.keys().getFirst();
+                held != null ? held : receipt != null ? receipt.key() : written.keys().getFirst();
+        if (receipt != null) {
+            written = written.withReceipt(receipt.key(), receipt.value());
+        }
         if (services.faults().lostSecondary()) {
             written = written.only(primary);
         }
@@ -192,9 +202,9 @@ final class TransactionEnd {
     /// A region that computes a commit timestamp goes just past what it is told. That needs a fresh timestamp if the
     /// transaction spans statements: a snapshot taken between them, which has read other regions only, must not see the
     /// commit. It also does after a lock on a computed version: the oracle would not know of a commit that goes just past
-    /// another computed one.
+    /// another computed one. A transaction with a receipt is one statement of its client, whatever its functions run.
     private boolean needsFreshTimestamp() {
-        return snapshots.isAheadOfOracle() || !options.autocommit();
+        return snapshots.isAheadOfOracle() || (!options.autocommit() && receipt == null);
     }
 
     /// The primary's region is usually led where the oracle is, and then draws without a round trip.
@@ -208,6 +218,10 @@ final class TransactionEnd {
     private Timestamp latestForUpdate() {
         Timestamp read = snapshots.timestampIfChosen();
         Timestamp latest = read == null ? lifetime.start() : Timestamp.max(lifetime.start(), read);
+        if (receipt != null) {
+            // After the snapshots of all statements of its functions.
+            latest = Timestamp.max(latest, services.oracle().lastSeen());
+        }
         return Timestamp.max(
                 Timestamp.max(latest, writes.readElsewhere()), locks.latestForUpdate());
     }

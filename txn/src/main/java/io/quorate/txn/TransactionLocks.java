@@ -411,7 +411,14 @@ final class TransactionLocks {
     @Nullable ByteSlice takeNewest(ByteSlice key, HeldLock least) {
         buffer.countLock(key);
         return Check.present(
-                        send(List.of(key), least, null, OnNewer.READ, WaitPolicy.WAIT, true, null)
+                        send(
+                                        List.of(key),
+                                        least,
+                                        table.get(key),
+                                        OnNewer.READ,
+                                        WaitPolicy.WAIT,
+                                        true,
+                                        null)
                                 .rows()
                                 .get(key),
                         "the asked key has a row")

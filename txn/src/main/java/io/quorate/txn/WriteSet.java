@@ -9,6 +9,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ListView;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,23 @@ record WriteSet(List<ByteSlice> keys, List<Mutation> mutations) {
         return places.length <= FEW && buffer.requestBytes() <= FEW_BYTES
                 ? new WriteSet(List.copyOf(keys), List.copyOf(mutations))
                 : new WriteSet(keys, mutations);
+    }
+
+    /// The same with a receipt in the mutation of a key that is only locked.
+    WriteSet withReceipt(ByteSlice key, ByteSlice receipt) {
+        int position = Collections.binarySearch(keys, key);
+        Mutation lock = mutations.get(position);
+        Mutation carrier =
+                new Mutation(
+                        LockKind.LOCK,
+                        key,
+                        receipt,
+                        false,
+                        lock.pessimistic(),
+                        lock.conflictFloor(),
+                        lock.mode());
+        return new WriteSet(
+                keys, new ListView<>(keys.size(), i -> i == position ? carrier : mutations.get(i)));
     }
 
     /// The part that concerns one of the keys.

@@ -16,7 +16,7 @@ public enum Shortcut {
     LEASE_READ,
     /// A region's leader draws the timestamp that a commit has to follow.
     REGION_DRAWS,
-    /// A statement runs on the node that leads its tables.
+    /// A statement runs on the node that leads its keys.
     FORWARD,
     /// A forwarded statement that is a whole transaction commits there.
     FORWARD_COMMIT,
@@ -24,5 +24,7 @@ public enum Shortcut {
     RUN_AHEAD,
 
     /// The gateway indexes or rewrites a small table by itself, without tasks.
-    LOCAL_BUILD
+    LOCAL_BUILD,
+    /// A READ COMMITTED statement reads at the last timestamp that its node has seen.
+    RECENT_SNAPSHOT
 }

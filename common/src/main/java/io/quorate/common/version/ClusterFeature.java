@@ -63,7 +63,6 @@ public enum ClusterFeature {
     LONG_TRANSACTIONS(4, "a transaction of over an hour"),
     JOBS(4, "a job on several nodes"),
     SIZE_PLACEMENT(4, "placement by size"),
-    KEY_ROUTING(4, "a statement that is routed by its keys"),
     NODE_COMMITS(4, "a commit over several regions in one call"),
     HASH_SHARDING(4, "a hash-sharded key"),
     COLOCATION(4, "co-location"),

@@ -5,7 +5,7 @@ import io.quorate.tso.api.Timestamp;
 
 /// One key's part of a prewrite.
 ///
-/// @param value empty for anything but PUT
+/// @param value of a PUT. Otherwise empty, except in a LOCK that carries the receipt of a forwarded statement
 /// @param mustNotExist refuse with AlreadyExists if a version is visible at the newest timestamp
 /// @param pessimistic this transaction holds a pessimistic lock on the key, which must still be there
 /// @param conflictFloor a version committed after this is a conflict: the read timestamp of the

@@ -96,7 +96,10 @@ final class TxnWrites {
     /// returns what stands inside.
     @Nullable ByteSlice placeValue(Mutation mutation, Timestamp start, boolean isBulk) {
         if (mutation.kind() != LockKind.PUT) {
-            return null;
+            // A receipt stays inside whatever its length: only a PUT refers to DEFAULT.
+            return mutation.kind() == LockKind.LOCK && !mutation.value().isEmpty()
+                    ? mutation.value()
+                    : null;
         }
         if (mutation.value().length()
                 <= (isBulk && reader.usesSections()

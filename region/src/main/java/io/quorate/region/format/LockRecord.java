@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ttlMillis how long after its start the transaction may be silent
 /// @param minCommit the transaction commits at this timestamp or later
 /// @param shortValue what a PUT will write, if it is short enough; otherwise null, and the value
-///     stands in DEFAULT
+///     stands in DEFAULT. Of a LOCK: its receipt, if it has one
 /// @param secondaries of the primary of an async commit: the other keys
 public record LockRecord(
         LockKind kind,

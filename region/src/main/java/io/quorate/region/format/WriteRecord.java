@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param protectedRollback of a ROLLBACK: it must outlive everything else that is known of the
 ///     transaction, because a resolver's verdict rests on it
 /// @param shortValue what a PUT wrote, if it is short enough; otherwise null, and the value stands in
-///     DEFAULT
+///     DEFAULT. Of a LOCK: its receipt, if it has one
 /// @param mode in which the key was locked; the strongest, where there are sharers
 /// @param sharers the start timestamps of others that committed a mere lock at the same timestamp
 /// @param lastChange of a LOCK: the key has no PUT or DELETE between that timestamp and this record, and never will,

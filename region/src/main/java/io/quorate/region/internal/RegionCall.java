@@ -1,5 +1,6 @@
 package io.quorate.region.internal;
 
+import io.quorate.common.codec.Added;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionRequest.Prewrite;
 import io.quorate.tso.api.Timestamp;
@@ -11,7 +12,20 @@ import io.quorate.tso.api.Timestamp;
 ///     read, no commit appears later at or below its `read`. Leases rely on this: their holder may commit only up to a
 ///     timestamp, and its request may still be on the wire when the lease passes on
 /// @param drawsTimestamp the leader draws a fresh timestamp for a [Prewrite], and the commit lies after it
-public record RegionCall(RegionRequest request, boolean readsNewest, boolean drawsTimestamp) {
+/// @param readsReceipt a [RegionRequest.Get] returns the values of the LOCK mutations of the transaction that started at its
+///     `read`. No other read sees them
+public record RegionCall(
+        RegionRequest request,
+        boolean readsNewest,
+        boolean drawsTimestamp,
+        @Added(1) boolean readsReceipt) {
+    public RegionCall(RegionRequest request, boolean readsNewest, boolean drawsTimestamp) {
+        this(request, readsNewest, drawsTimestamp, false);
+    }
+
+    public static RegionCall receipt(RegionRequest.Get get) {
+        return new RegionCall(get, false, false, true);
+    }
 
     public static RegionCall of(RegionRequest request) {
         return new RegionCall(request, false, false);

@@ -7,6 +7,7 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.CachedRows;
@@ -361,6 +362,18 @@ public final class MvccReader implements AutoCloseable {
                 own == null || own.isRollback() == own.at().equals(start),
                 "a rollback stands at the start timestamp, a commit after it");
         return own;
+    }
+
+    /// The value of a transaction's LOCK mutation, prewritten or committed; null if there is none.
+    public @Nullable ByteSlice receiptOf(ByteSlice key, Timestamp start) {
+        LockRecord lock = lock(key);
+        if (lock != null && lock.belongsTo(start)) {
+            return lock.kind() == LockKind.LOCK ? lock.shortValue() : null;
+        }
+        Version own = recordOf(key, start);
+        return own != null && own.record().kind() == WriteRecord.Kind.LOCK
+                ? own.record().shortValue()
+                : null;
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.format.LockRecord;
 import io.quorate.region.mvcc.CachedScan;
 import io.quorate.region.mvcc.MultiRangeScan;
+import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.PointReads;
 import io.quorate.region.mvcc.ProgramFeed;
 import io.quorate.region.mvcc.RangeScan;
@@ -123,6 +124,28 @@ final class ReadPipeline {
     /// @param visible versions up to this timestamp are read; later commits lie after the request's own timestamp
     RegionReply get(RegionRequest.Get request, Timestamp visible, Deadline deadline) {
         return outwaitingCommits(() -> getOnce(request, visible, deadline), deadline);
+    }
+
+    /// See [io.quorate.region.internal.RegionCall#readsReceipt].
+    RegionReply receipts(RegionRequest.Get request, Deadline deadline) {
+        return read(
+                request.header(),
+                request.read(),
+                () -> null,
+                deadline,
+                snapshot -> {
+                    RegionError outside = routing.outside(request.keys());
+                    if (outside != null) {
+                        return outside;
+                    }
+                    List<@Nullable ByteSlice> values = new ArrayList<>();
+                    try (MvccReader reader =
+                            new MvccReader(snapshot, machine.descriptor().range())) {
+                        request.keys()
+                                .forEach(key -> values.add(reader.receiptOf(key, request.read())));
+                    }
+                    return new RegionReply.Values(null, values);
+                });
     }
 
     /// An async commit cannot be pushed, and to learn its outcome takes a request to each of its regions. Its

@@ -372,6 +372,8 @@ public final class RegionReplica {
         RegionRequest request = call.request();
         Deadline deadline = Deadline.in(context.env(), timeoutNanos);
         return switch (request) {
+            case RegionRequest.Get get when call.readsReceipt() ->
+                    open.reads.receipts(get, deadline);
             case RegionRequest.Get get ->
                     open.reads.get(get, call.readsNewest() ? Timestamp.MAX : get.read(), deadline);
             case RegionRequest.Scan scan -> open.reads.scan(scan, deadline);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ public final class RegionFinder {
     private final Supplier<@Nullable NodeId> directoryHost;
     private final RouteCache cache;
     private final Set<RegionId> repairing = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isPrefetching = new AtomicBoolean();
     private final LongAdder lookups;
     private final LongAdder storesAsked;
 
@@ -58,6 +60,28 @@ public final class RegionFinder {
         }
         search(key, timeoutNanos, List.of(), () -> cache.find(key) != null);
         return cache.find(key);
+    }
+
+    /// As [#find], from the cache and this node's store. Other nodes are asked in the background, for one key at a time.
+    public @Nullable RegionLocation findWithoutWaiting(ByteSlice key) {
+        RegionLocation known = cache.find(key);
+        if (known == null && local != null) {
+            local.locate(new KeyRange(key, key.successor())).forEach(cache::learnIfNewer);
+            known = cache.find(key);
+        }
+        if (known == null && isPrefetching.compareAndSet(false, true)) {
+            env.tasks()
+                    .start(
+                            "find-route",
+                            () -> {
+                                try {
+                                    find(key, CALL_NANOS);
+                                } finally {
+                                    isPrefetching.set(false);
+                                }
+                            });
+        }
+        return known;
     }
 
     /// Looks for a newer route than one whose replicas may have moved. In the background: mostly the region only

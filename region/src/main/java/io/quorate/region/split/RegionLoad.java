@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Clock;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
 import java.util.ArrayList;
@@ -190,7 +191,14 @@ public final class RegionLoad {
             case RegionRequest.Get get -> spanOf(get.keys(), false);
             case RegionRequest.PessimisticLock lock -> spanOf(lock.keys(), false);
             case RegionRequest.Prewrite prewrite ->
-                    spanOf(prewrite.mutations().stream().map(Mutation::key).toList(), true);
+                    // A receipt follows the rows into their region after a split.
+                    spanOf(
+                            prewrite.mutations().stream()
+                                    .filter(each ->
+                                            each.kind() != LockKind.LOCK || each.value().isEmpty())
+                                    .map(Mutation::key)
+                                    .toList(),
+                            true);
             case RegionRequest.Scan scan -> spanOf(List.of(scan.range().start()), false);
             case RegionRequest.ScanEach scan ->
                     spanOf(scan.ranges().stream().map(KeyRange::start).toList(), false);

@@ -93,6 +93,13 @@ public interface InternalTransaction extends Transaction {
     /// snapshot of the statement must pass the check, which reads at that snapshot.
     void setPlanCheck(BooleanSupplier isValid);
 
+    /// Lets a READ COMMITTED statement that has begun take the last timestamp that this node has seen as its snapshot, which spares
+    /// a call to the oracle.
+    ///
+    /// @param isFresh whether that timestamp was drawn after the client sent the statement. Otherwise the statement must lock all that
+    ///     it reads, which finds the commits that the snapshot lacks. A later run, and a function that runs statements, then draw one
+    default void acceptRecentSnapshot(boolean isFresh) {}
+
     /// Marks the writes before a statement begins. The result acts as [#restartStatement], any number of times, but never
     /// undoes a write from before the mark, whether or not the statement has begun.
     Runnable restartPoint();

@@ -1,6 +1,7 @@
 package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// commits, sends heartbeats and releases locks, so a leaf can be lost at any time.
 ///
 /// A statement that is a whole transaction commits where it runs. Its primary key is a [Receipt] that the gateway chose, so
-/// the gateway can learn the outcome without an answer.
+/// the gateway can learn the outcome without an answer. That key is only locked, never written, so it can lie among a table's rows.
 public interface LeafTransactions {
     /// @param ranges all keys that the leaf's statements can read, lock or write
     /// @param hasSiblings whether several leaves start from it at once. They share one snapshot and wait for no lock
@@ -25,6 +26,9 @@ public interface LeafTransactions {
 
     /// Whether leaves can take locks without choosing a primary key, or take none.
     boolean hasPrimary(Transaction root);
+
+    /// Whether a node draws timestamps without a call, as far as known here.
+    boolean leadsOracle(NodeId node);
 
     Leaf beginLeaf(ByteSlice seed);
 

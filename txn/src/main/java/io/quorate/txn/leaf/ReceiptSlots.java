@@ -11,8 +11,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// The keys and start timestamps of a gateway's receipts. A key ends in the node and a slot. Slots are used again, so a table
-/// has few receipt keys, and garbage collection removes their old versions.
+/// The keys and start timestamps of a gateway's receipts. A key ends in the node and a slot. Slots are used again, so a region
+/// has few receipt keys, and garbage collection removes their records.
 public final class ReceiptSlots {
     /// A slot rests while this many others are used, so that the lock of its last commit is gone.
     private static final int RESTING = 16;

@@ -45,7 +45,17 @@ public final class Keys {
         return prefixes;
     }
 
-    /// What the receipts of forwarded changes to a table begin with. It precedes the rows, since no index has the number 0.
+    /// What the receipts of forwarded changes near a key of a table begin with, so that they lie in its region: the index number 0,
+    /// which precedes the rows, or else the region's first key.
+    public static ByteSlice receiptsNear(ByteSlice key, KeyRange region) {
+        ByteWriter out = new ByteWriter(INDEX_PREFIX_BYTES);
+        out.putRaw(key.slice(0, Math.min(key.length(), INDEX_PREFIX_BYTES - Short.BYTES)));
+        out.putShort(0);
+        ByteSlice beforeRows = out.toSlice();
+        return region.contains(beforeRows) ? beforeRows : region.start();
+    }
+
+    /// What the receipts that cluster version 3 stored as rows of a table begin with. No index has the number 0.
     public static ByteSlice receiptsOf(TableDescriptor table) {
         ByteWriter out = storagePrefix(storageOf(table, table.primary()));
         out.putShort(0);

@@ -12,10 +12,10 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.exec.constraint.DeferredChecks;
-import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
@@ -29,8 +29,9 @@ import io.quorate.sql.session.forward.ForwardRequest.InLeaf;
 import io.quorate.sql.session.forward.ForwardRequest.Whole;
 import io.quorate.sql.session.forward.ForwardWire;
 import io.quorate.sql.session.forward.ForwardedDuplicate;
+import io.quorate.sql.session.forward.KeyLeaders;
+import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.forward.RowBytes;
-import io.quorate.sql.session.forward.TableLeaders;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.Forwarding;
@@ -75,7 +76,7 @@ final class DelegateRun {
 
     private final Clock clock;
     private final LeafTransactions leaves;
-    private final TableLeaders leaders;
+    private final KeyLeaders leaders;
     private final NodeId node;
     private final Delegate delegate;
     private final SessionParts parts;
@@ -94,6 +95,9 @@ final class DelegateRun {
     private int rowBytesLeft;
     private boolean isMisplaced;
 
+    /// Whether statements have run, and none has locked a row. The snapshot of the first then does for the next.
+    private boolean hasLockedNothing;
+
     // After the last statement that succeeded.
     private SequenceState sequenceState;
     private int hiddenRows;
@@ -101,7 +105,7 @@ final class DelegateRun {
     DelegateRun(
             Env env,
             LeafTransactions leaves,
-            TableLeaders leaders,
+            KeyLeaders leaders,
             Delegate delegate,
             ForwardRequest request) {
         this.leaves = leaves;
@@ -236,19 +240,16 @@ final class DelegateRun {
                         values,
                         meter);
 
+        if (hasLockedNothing) {
+            statement.allowRecentSnapshot();
+        }
+
         CustomRuns customRunsBefore = handle.choice().customRuns();
-        PhysicalPlan plan = statement.planFor(parts.session().schema()).physical();
-        List<SqlType> columns = RowBytes.typesOf(plan);
+        CompiledPlan plan = statement.planFor(parts.session().schema());
+        List<SqlType> columns = RowBytes.typesOf(plan.physical());
         if (!RowBytes.oidsOf(columns).equals(call.columnTypes())) {
             throw GatewayOnly.error();
         }
-        isMisplaced |=
-                results.isEmpty()
-                        && leaders.of(
-                                        TableLeaders.tablesOf(
-                                                plan, call.nested(), parts.session().schema()))
-                                instanceof TableLeaders.On(NodeId leader)
-                        && !leader.equals(node);
         // Planning does not count, or a plan that is slow to make would never reach the cache.
         parts.cancels().limit(request.limitMillis() * NANOS_PER_MILLI);
         if (request.holdsAdvisoryLocks() && results.isEmpty()) {
@@ -271,6 +272,15 @@ final class DelegateRun {
             affectedRows = result.affectedRows();
         }
         requireTransferable();
+        if (results.isEmpty()
+                && request.route() != null
+                && plan.forwardability().keys().isEmpty()) {
+            Home home =
+                    leaders.of(
+                            parts.session().nestedTables().runs(),
+                            parts.session().callsBeforeStatement());
+            isMisplaced = home == null || !home.node().equals(node);
+        }
         ByteSlice checks =
                 leaf == null ? ByteSlice.EMPTY : transactions.deferred().encodeSince(earlierChecks);
         requireCovered(call, parts.session().nestedTables().end(), checks);
@@ -279,6 +289,19 @@ final class DelegateRun {
             transactions
                     .locks()
                     .forEachTableLock((table, mode) -> tableLocks.add(new Lock(table, mode)));
+        }
+        InternalTransaction transaction = transactions.active().current();
+        hasLockedNothing =
+                (results.isEmpty() || hasLockedNothing)
+                        && transaction != null
+                        && (!plan.physical().writes() || transaction.isOptimistic())
+                        && !call.nested().ranStatements();
+        if (transaction != null
+                && hasLockedNothing
+                && results.isEmpty()
+                && request.calls().size() > 1) {
+            // The snapshot that the later statements rely on. This one may have needed none.
+            transaction.readTimestamp();
         }
         rowBytesLeft -= rows.length() + checks.length() + changes.length();
         return new Result(
@@ -362,14 +385,14 @@ final class DelegateRun {
         }
         boolean writes = running.transaction().hasWrites();
         boolean isOptimistic = running.transaction().isOptimistic();
-        ForwardReply reply =
-                reply(writes ? Ending.COMMITTED : Ending.DONE, null, running.unusedTimestamp());
+        Ending success = writes ? Ending.COMMITTED : Ending.DONE;
         try {
             if (writes) {
-                running.putReceipt(ForwardWire.encode(reply));
+                running.putReceipt(ForwardWire.encode(reply(success, null, Timestamp.ZERO)));
             }
             parts.attend(parts.runner()::commit);
-            return reply;
+            // The commit may have corrected the route.
+            return reply(success, null, running.unusedTimestamp());
         } catch (QuorateException error) {
             log.debug("commit goes back to its gateway reason=\"{}\"", error.message());
             boolean lostRow =
@@ -394,6 +417,7 @@ final class DelegateRun {
                 hiddenRows == request.hiddenRows() ? 0 : hiddenRows,
                 timestamp,
                 isMisplaced,
-                tableLocks == null ? null : List.copyOf(tableLocks));
+                tableLocks == null ? null : List.copyOf(tableLocks),
+                request.route() == null ? null : leaders.correctionOf(request.route()));
     }
 }

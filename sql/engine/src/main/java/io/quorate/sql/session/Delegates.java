@@ -2,6 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.internal.KnownRoutes;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.catalog.Catalog;
@@ -10,8 +11,8 @@ import io.quorate.sql.session.forward.ForwardReply;
 import io.quorate.sql.session.forward.ForwardRequest;
 import io.quorate.sql.session.forward.ForwardWire;
 import io.quorate.sql.session.forward.ForwardingNode;
+import io.quorate.sql.session.forward.KeyLeaders;
 import io.quorate.sql.session.forward.SessionKey;
-import io.quorate.sql.session.forward.TableLeaders;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.txn.internal.LeafTransactions;
@@ -39,7 +40,7 @@ public final class Delegates implements AutoCloseable {
 
     private final Services services;
     private final @Nullable LeafTransactions leaves;
-    private final TableLeaders leaders;
+    private final @Nullable KeyLeaders leaders;
     private final IntSupplier processIds;
     private final AtomicInteger running = new AtomicInteger();
 
@@ -54,12 +55,16 @@ public final class Delegates implements AutoCloseable {
         this.services = services;
         this.processIds = processIds;
         leaves = services.transactions().leaves();
-        leaders = new TableLeaders(services.env(), services.regions(), services.meta()::nodes);
+        leaders =
+                services.regions() instanceof KnownRoutes routes
+                        ? new KeyLeaders(services.env().node(), routes)
+                        : null;
     }
 
     /// What the sessions of this node forward through.
     public ForwardingNode gateway() {
-        return new ForwardingNode(services.env(), leaves, leaders, this::run);
+        return new ForwardingNode(
+                services.env(), leaves, leaders, services.meta()::nodes, this::run);
     }
 
     /// Once the node has its schema.
@@ -68,10 +73,14 @@ public final class Delegates implements AutoCloseable {
     }
 
     private ForwardReply run(ForwardRequest request) {
+        if (request.scope() instanceof ForwardRequest.Whole && request.route() == null) {
+            // A gateway of cluster version 3 would look for its receipt in a row.
+            return ForwardReply.refusing(request, ForwardReply.Ending.UNSUITED);
+        }
         try {
             Delegate delegate =
                     running.incrementAndGet() > RUNNING_MAX ? null : take(request.session());
-            if (delegate == null || leaves == null) {
+            if (delegate == null || leaves == null || leaders == null) {
                 return ForwardReply.refusing(request, ForwardReply.Ending.FAILED);
             }
             boolean isSound = false;

@@ -29,7 +29,6 @@ public final class CompiledPlan {
     private final SchemaReads reads;
     private final Contention contention = new Contention();
     private final Forwardability forwardability;
-    private final GatewayRuns gatewayRuns;
     private final PlanTriggers triggers;
     private final PlanLocks locks;
     private final CacheMap<Object, CompiledPlan> variants =
@@ -51,14 +50,13 @@ public final class CompiledPlan {
         this.privileges = privileges;
         this.physical = physical;
 
-        this.forwardability = new Forwardability(physical);
         this.triggers = PlanTriggers.of(physical);
+        this.forwardability = new Forwardability(physical, triggers);
         this.locks = PlanLocks.of(physical, privileges);
         if (triggers.exist() && physical.kind() != PhysicalPlan.Kind.INSERT) {
             contention.lockFirstRuns();
         }
         this.pointScan = PointQuery.scanOf(physical);
-        this.gatewayRuns = new GatewayRuns(physical, pointScan != null);
         this.evaluators = PlanCompiler.compile(List.of(physical.root()));
     }
 
@@ -112,10 +110,6 @@ public final class CompiledPlan {
 
     public Forwardability forwardability() {
         return forwardability;
-    }
-
-    public GatewayRuns gatewayRuns() {
-        return gatewayRuns;
     }
 
     /// Like [#forwardability] it changes, and affects no result.

@@ -1,11 +1,14 @@
 package io.quorate.sql.exec;
 
+import io.quorate.sql.exec.route.PlanKeys;
+import io.quorate.sql.exec.route.SingleRequest;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.cast.TypedLiteral;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// Whether a plan's statement may run on another node, and is worth sending there.
 public final class Forwardability {
@@ -14,17 +17,26 @@ public final class Forwardability {
 
     private static final double ROWS_MAX = 10_000;
 
-    /// How many runs stay on the gateway after a refusal, at most.
-    private static final int PAUSE_MAX = 1_024;
+    /// So many runs stay on the gateway after a refusal.
+    private static final int RUNS_AFTER_REFUSAL = 16;
 
+    private final PhysicalPlan plan;
     private final boolean isSuited;
-    private final AtomicInteger pausedRuns = new AtomicInteger();
-    private volatile int pause = 1;
+    private final boolean isSingleRequest;
+    private final boolean isPlainInsert;
+    private final AtomicInteger skippedRunsLeft = new AtomicInteger();
     private volatile List<TypedLiteral> literals = List.of();
     private volatile NestedTables nested = NestedTables.NONE;
-    private volatile boolean hasRunStatements;
 
-    Forwardability(PhysicalPlan plan) {
+    /// Made when first asked for.
+    private volatile @Nullable PlanKeys keys;
+
+    private volatile @Nullable PlanKeys routineKeys;
+
+    Forwardability(PhysicalPlan plan, PlanTriggers triggers) {
+        this.plan = plan;
+        isSingleRequest = !triggers.exist() && SingleRequest.suffices(plan);
+        isPlainInsert = !triggers.exist() && SingleRequest.isPlainInsert(plan);
         isSuited =
                 !plan.access().readsSystemViews()
                         && plan.planning().cost() <= COST_MAX
@@ -67,34 +79,53 @@ public final class Forwardability {
     }
 
     public void noteNested(NestedTables used) {
-        if (nested.equals(used)) {
-            return;
+        if (!nested.ranStatements() && used.ranStatements()) {
+            // It was sent without these tables, which explains a refusal.
+            skippedRunsLeft.set(0);
         }
-        nested = used;
-        if (!hasRunStatements) {
-            // So far it was sent without these tables, which explains its refusals.
-            hasRunStatements = true;
-            pausedRuns.set(0);
+        if (!nested.equals(used)) {
+            nested = used;
         }
+    }
+
+    /// Those that the plan itself uses.
+    public PlanKeys keys() {
+        PlanKeys known = keys;
+        if (known == null) {
+            known = PlanKeys.of(plan);
+            keys = known;
+        }
+        return known;
+    }
+
+    /// Of a plan without keys of its own: those of its routines, learned from a run on this node. Null before.
+    public @Nullable PlanKeys routineKeys() {
+        return routineKeys;
+    }
+
+    public void setRoutineKeys(@Nullable PlanKeys learned) {
+        routineKeys = learned;
+    }
+
+    /// See [SingleRequest].
+    public boolean isSingleRequest() {
+        return isSingleRequest;
+    }
+
+    /// See [SingleRequest#isPlainInsert].
+    public boolean isPlainInsert() {
+        return isPlainInsert;
     }
 
     /// Whether this run should be forwarded; counts it.
     public boolean claimRun(SessionFormat format) {
         return isSuited
                 && readsAlike(format)
-                && !(pausedRuns.get() > 0 && pausedRuns.getAndDecrement() > 0);
+                && !(skippedRunsLeft.get() > 0 && skippedRunsLeft.getAndDecrement() > 0);
     }
 
     /// The statement needed its session, or was too large. That is likely to happen again.
     public void noteRefusal() {
-        int runs = Math.min(4 * pause, PAUSE_MAX);
-        pause = runs;
-        pausedRuns.set(runs);
-    }
-
-    public void noteSuccess() {
-        if (pause > 1) {
-            pause = 1;
-        }
+        skippedRunsLeft.set(RUNS_AFTER_REFUSAL);
     }
 }

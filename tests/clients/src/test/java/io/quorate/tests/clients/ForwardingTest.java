@@ -210,8 +210,9 @@ class ForwardingTest {
     @ParameterizedTest
     @ValueSource(strings = {"0", "-1"})
     void valuesOfEveryTypeComeBack(String prepareThreshold) throws Exception {
+        // A plain INSERT of one row would stay on the gateway.
         String sql =
-                "INSERT INTO everything VALUES (%s) RETURNING *"
+                "INSERT INTO everything VALUES (%s) ON CONFLICT DO NOTHING RETURNING *"
                         .formatted(String.join(", ", Collections.nCopies(VALUES.size(), "?")));
         List<String> rows =
                 same(

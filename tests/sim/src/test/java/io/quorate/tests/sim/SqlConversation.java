@@ -5,21 +5,46 @@ import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.PipelinedSession;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Statements in a session of their own, as the wire protocol would carry them out.
 public final class SqlConversation implements AutoCloseable {
+    private static final int INT4_OID = 23;
+
     private final Session session;
-    private List<String> following = List.of();
+
+    /// Of the prepared statements, by their texts.
+    private final Map<String, String> names = new HashMap<>();
+
+    private Supplier<Iterator<Pipeline.Upcoming>> following = Collections::emptyIterator;
     private Runnable beforeLookAhead = () -> {};
+
+    /// A statement with the values of its parameters.
+    public record Bound(String sql, List<Integer> values) {
+        public String withLiterals() {
+            String text = sql;
+            for (int i = 0; i < values.size(); i++) {
+                text = text.replace("$" + (i + 1), "" + values.get(i));
+            }
+            return text;
+        }
+    }
 
     SqlConversation(Session session) {
         this.session = session;
@@ -28,7 +53,7 @@ public final class SqlConversation implements AutoCloseable {
                     Runnable due = beforeLookAhead;
                     beforeLookAhead = () -> {};
                     due.run();
-                    return following.stream().map(Pipeline.Upcoming::of).iterator();
+                    return following.get();
                 });
     }
 
@@ -95,17 +120,63 @@ public final class SqlConversation implements AutoCloseable {
     /// @param results told the rows and the tag of each statement, up to the first error
     public void pipeline(
             List<String> statements, BiConsumer<List<@Nullable Object[]>, String> results) {
+        pipeline(statements, Pipeline.Upcoming::of, results);
+    }
+
+    /// A pipeline as psycopg 3 sends it: each text is prepared once under a name, and its integers are binary.
+    public void pipelinePrepared(List<Bound> statements) {
+        pipeline(statements, this::prepared, (_, _) -> {});
+    }
+
+    private Pipeline.Upcoming prepared(Bound statement) {
+        int[] types = new int[statement.values().size()];
+        Arrays.fill(types, INT4_OID);
+        boolean[] binary = new boolean[types.length];
+        Arrays.fill(binary, true);
+        List<@Nullable ByteSlice> values = new ArrayList<>();
+        statement
+                .values()
+                .forEach(value ->
+                        values.add(
+                                ByteSlice.wrap(
+                                        ByteBuffer.allocate(Integer.BYTES).putInt(value).array())));
+        return new Pipeline.Upcoming(
+                session.prepared(nameOf(statement.sql())),
+                statement.sql(),
+                types,
+                values,
+                binary,
+                0);
+    }
+
+    private String nameOf(String sql) {
+        return names.computeIfAbsent(sql, _ -> "s" + names.size());
+    }
+
+    private Portal bind(Pipeline.Upcoming next) {
+        Prepared prepared = next.prepared();
+        if (prepared == null) {
+            prepared =
+                    next.values().isEmpty()
+                            ? session.prepare(next.sql(), next.parameterTypes())
+                            : session.prepare(
+                                    nameOf(next.sql()), next.sql(), next.parameterTypes());
+        }
+        return session.bind(prepared, next.values(), next.binary());
+    }
+
+    private <S> void pipeline(
+            List<S> statements,
+            Function<S, Pipeline.Upcoming> sent,
+            BiConsumer<List<@Nullable Object[]>, String> results) {
         session.attend(() -> {
             try {
                 for (int i = 0; i < statements.size(); i++) {
-                    following = statements.subList(i + 1, statements.size());
+                    List<S> rest = statements.subList(i + 1, statements.size());
+                    following = () -> rest.stream().map(sent).iterator();
                     List<@Nullable Object[]> rows = new ArrayList<>();
-                    try (Portal portal =
-                            session.bind(
-                                    session.prepare(statements.get(i), new int[0]),
-                                    List.of(),
-                                    new boolean[0])) {
-                        if (following.isEmpty()) {
+                    try (Portal portal = bind(sent.apply(statements.get(i)))) {
+                        if (rest.isEmpty()) {
                             session.expectSync();
                         }
                         Portal.Outcome outcome = portal.execute(0, rows::add);
@@ -118,7 +189,7 @@ public final class SqlConversation implements AutoCloseable {
                 session.sync();
                 throw error;
             } finally {
-                following = List.of();
+                following = Collections::emptyIterator;
             }
             return true;
         });

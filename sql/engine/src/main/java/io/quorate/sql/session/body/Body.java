@@ -450,7 +450,7 @@ final class Body implements BodyRunner {
                     if (compiled.physical().writes()) {
                         requireWrites(() -> BodyRules.commandOf(plan, compiled.physical()));
                     }
-                    session.nestedTables().add(compiled);
+                    session.nestedTables().add(compiled, values);
                     return compiled;
                 },
                 values,

@@ -11,17 +11,12 @@ import io.quorate.sql.session.runner.ForwardedResult;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A statement that may be forwarded.
-///
-/// @param tables as [TableLeaders#tablesOf] lists them
-record Candidate(
-        StatementHandle handle,
-        CompiledPlan plan,
-        List<TableDescriptor> tables,
-        ForwardRequest.Call call) {
+record Candidate(StatementHandle handle, CompiledPlan plan, ForwardRequest.Call call) {
     /// Of its text and values. Parsing a longer one twice costs more than its round trips.
     static final int BYTES_MAX = 64 << 10;
 
@@ -56,7 +51,6 @@ record Candidate(
         return new Candidate(
                 handle,
                 plan,
-                TableLeaders.tablesOf(physical, nested, schema),
                 new ForwardRequest.Call(
                         handle.source(),
                         RowBytes.oidsOf(parameters),
@@ -81,12 +75,22 @@ record Candidate(
         return plan.physical().writes() || call.nested().writes();
     }
 
+    /// The tables that it and its routines may read, lock or write; some perhaps twice.
+    List<TableDescriptor> tables(Schema schema) {
+        List<TableDescriptor> all = new ArrayList<>(plan.physical().changedTables());
+        all.addAll(plan.physical().access().scanned());
+        if (call.nested().ranStatements()) {
+            all.addAll(call.nested().changedIn(schema));
+            all.addAll(call.nested().scannedIn(schema));
+        }
+        return all;
+    }
+
     int bytes() {
         return call.sql().length() + call.values().length();
     }
 
     ForwardedResult resultOf(ForwardReply.Result result, NodeId node) {
-        plan.forwardability().noteSuccess();
         handle.choice().count(result.customRuns());
         return new ForwardedResult(
                 plan,
@@ -94,6 +98,13 @@ record Candidate(
                 RowBytes.read(RowBytes.typesOf(plan.physical()), result.rowCount(), result.rows()),
                 result.affectedRows(),
                 result.report());
+    }
+
+    /// If it went to the wrong node although the route was right, its next run on the gateway learns its keys anew.
+    void notePlacement(ForwardReply reply) {
+        if (reply.isMisplaced() && reply.correction() == null) {
+            plan.forwardability().setRoutineKeys(null);
+        }
     }
 
     /// It was sent, and has no result.

@@ -1,6 +1,8 @@
 package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Added;
+import io.quorate.region.api.RegionLocation;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
@@ -19,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// @param used the sequence values that those statements used
 /// @param hiddenRows the next number for a row without a primary key; 0 if they numbered none
 /// @param timestamp of a leaf, the last that its node drew; of a whole transaction, a spare one; zero for none
-/// @param isMisplaced whether the node does not lead the tables
+/// @param isMisplaced whether the routines of the first statement used keys that the node does not lead
 /// @param tableLocks those that the statements of a leaf took; null if its root is to keep all that it took for them
+/// @param correction of the request's route; null if that is right
 public record ForwardReply(
         List<Result> results,
         Ending ending,
@@ -30,7 +33,8 @@ public record ForwardReply(
         int hiddenRows,
         Timestamp timestamp,
         boolean isMisplaced,
-        @Nullable List<Lock> tableLocks) {
+        @Nullable List<Lock> tableLocks,
+        @Added(1) @Nullable RegionLocation correction) {
     /// Nothing has happened.
     public static ForwardReply refusing(ForwardRequest request, Ending ending) {
         return new ForwardReply(
@@ -42,6 +46,7 @@ public record ForwardReply(
                 0,
                 Timestamp.ZERO,
                 false,
+                null,
                 null);
     }
 

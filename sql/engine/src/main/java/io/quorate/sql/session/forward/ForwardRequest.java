@@ -1,6 +1,7 @@
 package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.sql.exec.NestedTables;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param limitMillis how long one statement may run
 /// @param hiddenRows the next number for a row without a primary key
 /// @param explain null unless a report is wanted in place of rows
+/// @param route null for a sibling leaf, and before cluster version 4
 public record ForwardRequest(
         ByteSlice session,
         long schemaVersion,
@@ -28,7 +30,13 @@ public record ForwardRequest(
         SequenceState sequences,
         Scope scope,
         List<Call> calls,
-        PlanReport.@Nullable Format explain) {
+        PlanReport.@Nullable Format explain,
+        @Added(1) @Nullable Route route) {
+    /// Why the request was sent to this node: the gateway takes it for the leader of the key.
+    ///
+    /// @param regionVersion of the borders that the gateway knows
+    public record Route(ByteSlice key, long regionVersion) {}
+
     /// The transaction that they run in.
     public sealed interface Scope {}
 

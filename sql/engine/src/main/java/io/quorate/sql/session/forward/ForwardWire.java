@@ -40,7 +40,7 @@ public final class ForwardWire {
                             Codecs.list(
                                     Codecs.record(Result.class).with("customRuns", CUSTOM_RUNS)));
 
-    /// Version 2 ends with the table locks.
+    /// Version 2 has the table locks.
     private static final Codec<ForwardReply> REPLIES =
             Codecs.tagged(ForwardReply.class)
                     .with(

@@ -3,9 +3,7 @@ package io.quorate.sql.session.forward;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.env.Clock;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Exprs;
@@ -14,7 +12,8 @@ import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Forwardability;
-import io.quorate.sql.exec.GatewayRuns;
+import io.quorate.sql.exec.route.PlanKeys;
+import io.quorate.sql.function.CallContext;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.Pipeline.Upcoming;
 import io.quorate.sql.lock.SessionLocks;
@@ -23,10 +22,7 @@ import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
-import io.quorate.sql.session.forward.TableLeaders.Location;
-import io.quorate.sql.session.forward.TableLeaders.On;
-import io.quorate.sql.session.forward.TableLeaders.Scattered;
-import io.quorate.sql.session.forward.TableLeaders.Unknown;
+import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.prepared.ParameterValues;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.ForwardedResult;
@@ -37,6 +33,8 @@ import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
 import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.transaction.TransactionStarter;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -53,11 +51,13 @@ import org.slf4j.LoggerFactory;
 
 /// Decides where the statements of a session run, and keeps the results of those that ran ahead of their turn.
 ///
-/// | Tables are led by | A change that stands alone | Another statement | A pipeline |
+/// | Its keys are led by | A change that stands alone | Another statement | A pipeline |
 /// |---|---|---|---|
-/// | this node | here | here | here, one by one |
+/// | this node alone | here | here | here, one by one |
 /// | one other node | [WholeForwarder] | in a leaf there | in one leaf there |
 /// | several nodes | here | here | in sibling leaves here |
+///
+/// A statement that needs [a single request][#takesOneRequest] runs here wherever its key is.
 ///
 /// The transaction adopts a pipeline's writes all at once. That is safe because its statements follow without anything in
 /// between but an error, which undoes them all.
@@ -72,7 +72,11 @@ public final class Forwarder implements TransactionListener {
     /// A statement that draws more sequence values does not run beside others.
     private static final int SIBLING_VALUES_MAX = 256;
 
-    private static final int PAUSE_MAX = 64;
+    /// A pipeline takes so many statements along that have keys elsewhere. They cost calls from that node, one after the other.
+    private static final int STRANGERS_MAX = 4;
+
+    /// A part of a pipeline gets a leaf of its own from this length on. Shorter ones wait less as siblings.
+    private static final int PART_STATEMENTS_MIN = 8;
 
     private final ForwardingNode node;
     private final SessionScope session;
@@ -92,23 +96,26 @@ public final class Forwarder implements TransactionListener {
     private final Deque<Ahead> ahead = new ArrayDeque<>();
     private Pipeline pipeline = Pipeline.NONE;
 
-    /// After a pipeline that came back early, so many statements run alone; and that number for the next time.
-    private int pausedStatements;
+    /// Whether a pipeline of this transaction has come back early. The rest of a second one runs one by one, so that statements that
+    /// depend on each other are not sent again and again.
+    private boolean hasReturnedEarly;
 
-    private int nextPause = 1;
+    private int statementsAlone;
 
     /// The plan that last ran here on scattered tables, and the sequence values that it drew; null until it has ended.
     private @Nullable CompiledPlan lastPlan;
 
     private @Nullable List<Values> lastValues;
 
-    /// Of the last statement, if it runs here to save CPU time and its round trips are not reported yet.
-    private @Nullable GatewayRuns measured;
+    /// The last statement, if it runs here and what its routines use is not reported yet.
+    private @Nullable Routed observed;
 
-    private long roundTripsBefore;
-
-    /// Of the last statement, if it runs here and the tables of its routines are not reported yet.
-    private @Nullable Forwardability observed;
+    /// @param home null if no one node leads its keys
+    private record Routed(Invocation invocation, CompiledPlan plan, @Nullable Home home) {
+        boolean isAt(NodeId node) {
+            return home != null && home.node().equals(node);
+        }
+    }
 
     private record Ahead(String source, ForwardedResult result) {}
 
@@ -167,75 +174,75 @@ public final class Forwarder implements TransactionListener {
         if (block.isInRoutine()) {
             return null;
         }
-        endMeasurement();
+        endObservation();
         if (!node.isEnabled() || !session.settings().forStatements().forwards()) {
             return null;
         }
         if (lastPlan != null && lastValues == null) {
             lastValues = sequences.endJournal();
         }
-        CompiledPlan generic = statements.planner().genericPlanOf(invocation.handle(), schema);
-        CompiledPlan plan =
-                staysHere(generic, schema)
-                        ? generic
-                        : statements
-                                .planner()
-                                .variantOf(generic, invocation.handle(), invocation.values());
-
-        ForwardedResult result = forward(invocation, plan, schema, standsAlone, explain);
+        Routed statement =
+                route(invocation, statements.planner().genericPlanOf(invocation.handle(), schema));
+        ForwardedResult result = forward(statement, schema, standsAlone, explain);
         if (result == null && schema.temporaryNamespace() == null) {
-            observed = plan.forwardability();
+            observed = statement;
             session.nestedTables().start();
         }
         return result;
     }
 
-    /// True spares estimating the values twice.
-    private boolean staysHere(CompiledPlan generic, Schema schema) {
-        return generic.physical().bySelectivity() != null
-                && generic.physical().pruning() == null
-                && node.leaders().of(generic, schema) instanceof On(NodeId leader)
-                && leader.equals(node.env().node());
+    private Routed route(Invocation invocation, CompiledPlan generic) {
+        if (generic.physical().bySelectivity() != null && generic.physical().pruning() == null) {
+            // This spares a local statement estimating its values twice.
+            Routed early = new Routed(invocation, generic, homeOf(generic, invocation));
+            if (early.isAt(node.env().node())) {
+                return early;
+            }
+        }
+        CompiledPlan plan =
+                statements.planner().variantOf(generic, invocation.handle(), invocation.values());
+        return new Routed(invocation, plan, homeOf(plan, invocation));
+    }
+
+    private @Nullable Home homeOf(CompiledPlan plan, Invocation invocation) {
+        Forwardability known = plan.forwardability();
+        if (!known.isSuited()) {
+            return null;
+        }
+        PlanKeys ofRoutines = known.routineKeys();
+        return node.leaders()
+                .of(
+                        ofRoutines == null ? known.keys() : ofRoutines,
+                        invocation.values(),
+                        session.callsBeforeStatement());
     }
 
     private @Nullable ForwardedResult forward(
-            Invocation invocation,
-            CompiledPlan plan,
+            Routed statement,
             Schema schema,
             boolean standsAlone,
             PlanReport.@Nullable Format explain) {
-        Location location = node.leaders().of(plan, schema);
+        NodeId self = node.env().node();
         boolean looksAhead = !standsAlone && explain == null;
-        boolean isWorthTrying =
-                location instanceof On(NodeId leader)
-                        ? !leader.equals(node.env().node())
-                        : location instanceof Scattered && looksAhead;
-        if (!isWorthTrying
+        if (looksAhead ? staysWithin(self, statement) : statement.isAt(self)) {
+            return null;
+        }
+        Home home = statement.isAt(self) ? null : statement.home();
+        if ((home == null && !(looksAhead && usesTables(statement)))
                 || !starter.mayForward(schema)
                 || !requests.canDescribeSession()
                 || !node.env().allows(Shortcut.FORWARD)) {
             return null;
         }
         Iterator<Upcoming> following = looksAhead ? following() : Collections.emptyIterator();
-        Batch batch = new Batch(session, statements.planner(), schema);
         ForwardedResult result;
-        if (!(location instanceof On(NodeId leader))) {
-            result =
-                    following.hasNext()
-                            ? runAtOnce(invocation, plan, following, batch, schema)
-                            : null;
-        } else if (explain == null && !following.hasNext() && takesOneHopHere(plan)) {
+        if (following.hasNext()) {
+            result = runPipeline(statement, home, following, schema);
+        } else if (home == null
+                || (explain == null && takesOneRequest(statement.plan(), home, standsAlone))) {
             return null;
         } else {
-            Candidate first = batch.check(invocation, plan);
-            // Another session may just have reported that its routines use no table.
-            if (first == null || first.tables().isEmpty()) {
-                return null;
-            }
-            result =
-                    standsAlone && first.writes()
-                            ? runWhole(first, leader, schema, explain)
-                            : runInLeaf(first, following, batch, leader, schema, explain);
+            result = runAlone(statement, home, standsAlone, schema, explain);
         }
         if (result == null) {
             Cancellation.check();
@@ -243,9 +250,14 @@ public final class Forwarder implements TransactionListener {
         return result;
     }
 
+    private static boolean usesTables(Routed statement) {
+        Forwardability known = statement.plan().forwardability();
+        return statement.home() != null || (known.isSuited() && !known.keys().isEmpty());
+    }
+
     private Iterator<Upcoming> following() {
-        if (pausedStatements > 0) {
-            pausedStatements--;
+        if (statementsAlone > 0) {
+            statementsAlone--;
             return Collections.emptyIterator();
         }
         return hasOnePortal.getAsBoolean() && node.env().allows(Shortcut.RUN_AHEAD)
@@ -253,87 +265,131 @@ public final class Forwarder implements TransactionListener {
                 : Collections.emptyIterator();
     }
 
-    /// A read or lock of one key is a lighter request than a forwarded statement.
-    private boolean takesOneHopHere(CompiledPlan plan) {
-        if (plan.forwardability().nested().ranStatements()) {
-            return false;
-        }
+    /// Whether the statement reads or locks one key and needs nothing else, which takes less CPU time than forwarding it. It is
+    /// forwarded all the same if it needs a timestamp too, and the other node has the oracle.
+    private boolean takesOneRequest(CompiledPlan plan, Home home, boolean standsAlone) {
         InternalTransaction open = active.current();
-        boolean hasStarted = open != null && open.startedAt() != null;
-        if (plan.isPointQuery() && !plan.physical().writes()) {
-            return starter.mayReadNewest() ? leases.wasConfirmedLately() : hasStarted;
-        }
-        if (!hasStarted || !plan.gatewayRuns().claim()) {
+        boolean hasTimestamp = open != null && open.startedAt() != null;
+        if (plan.isPointQuery()) {
+            hasTimestamp = starter.mayReadNewest() ? leases.wasConfirmedLately() : hasTimestamp;
+        } else if (standsAlone
+                || !plan.forwardability().isSingleRequest()
+                || active.isolation() != Isolation.READ_COMMITTED
+                || active.lockMode() != LockMode.PESSIMISTIC) {
             return false;
         }
-        measured = plan.gatewayRuns();
-        roundTripsBefore = RoundTrips.soFar();
-        return true;
+        return hasTimestamp || !node.leaves().leadsOracle(home.node());
     }
 
-    private void endMeasurement() {
-        if (observed != null) {
-            observed.noteNested(session.nestedTables().end());
-            observed = null;
+    /// Notes the tables that the routines of the last statement used, and their keys unless those were where they were expected.
+    private void endObservation() {
+        Routed last = observed;
+        if (last == null) {
+            return;
         }
-        if (measured != null) {
-            measured.record(RoundTrips.soFar() - roundTripsBefore);
-            measured = null;
+        observed = null;
+        Forwardability known = last.plan().forwardability();
+        List<PlanKeys.Run> runs = session.nestedTables().runs();
+        known.noteNested(session.nestedTables().end());
+        if (!runs.isEmpty() && known.keys().isEmpty()) {
+            CallContext calls = session.callsBeforeStatement();
+            Home actual = node.leaders().of(runs, calls);
+            if (known.routineKeys() == null || (actual != null && !last.isAt(actual.node()))) {
+                known.setRoutineKeys(
+                        known.keys().withRoutines(runs, last.invocation().values(), calls));
+            }
         }
     }
 
-    private @Nullable ForwardedResult runWhole(
-            Candidate statement,
-            NodeId leader,
+    private @Nullable ForwardedResult runAlone(
+            Routed statement,
+            Home home,
+            boolean standsAlone,
             Schema schema,
             PlanReport.@Nullable Format explain) {
+        Batch batch = new Batch(session, statements.planner(), schema);
+        Candidate only = batch.check(statement.invocation(), statement.plan());
+        if (only == null) {
+            return null;
+        }
+        if (!standsAlone || !only.writes()) {
+            return batch.add(only) ? keep(batch, leaves.runOn(home, batch, schema, explain)) : null;
+        }
         // Queued notifications commit with the statement, and only within the lease of advisory
         // locks.
         return channels.mark() == 0
                         && !locks.holdsAdvisoryLocks()
                         && node.env().allows(Shortcut.FORWARD_COMMIT)
-                ? wholes.run(statement, leader, schema, explain)
+                ? wholes.run(only, home, schema, explain)
                 : null;
     }
 
-    private @Nullable ForwardedResult runInLeaf(
-            Candidate first,
-            Iterator<Upcoming> following,
-            Batch batch,
-            NodeId leader,
-            Schema schema,
-            PlanReport.@Nullable Format explain) {
-        if (!batch.add(first)) {
-            return null;
+    /// Sends the statements to the first one's node if nearly all belong there, or a long first part does.
+    ///
+    /// @param home of the first; null if that is no other node
+    private @Nullable ForwardedResult runPipeline(
+            Routed first, @Nullable Home home, Iterator<Upcoming> following, Schema schema) {
+        Lookahead all = new Lookahead(first, following, schema);
+        Batch batch = new Batch(session, statements.planner(), schema);
+        if (home != null) {
+            int count = 1;
+            int strangers = 0;
+            for (int i = 0; i < STATEMENTS_MAX && strangers <= STRANGERS_MAX && all.has(i); i++) {
+                if (staysWithin(home.node(), all.get(i))) {
+                    count = i + 1;
+                } else if (++strangers <= STRANGERS_MAX && all.get(i).isAt(home.node())) {
+                    count = i + 1;
+                }
+            }
+            // Siblings cannot run the statements of routines.
+            if (strangers <= STRANGERS_MAX
+                    || count >= PART_STATEMENTS_MIN
+                    || runsRoutines(first.plan())) {
+                all.addTo(batch, count, _ -> true);
+                return batch.statements().isEmpty()
+                        ? null
+                        : keep(batch, leaves.runOn(home, batch, schema, null));
+            }
         }
-        On there = new On(leader);
-        extend(
-                batch,
-                following,
-                STATEMENTS_MAX,
-                next -> there.equals(node.leaders().of(next, schema)),
-                schema);
-        return keep(batch, leaves.runOn(leader, batch, schema, explain));
+        return runAtOnce(all, batch, schema);
     }
 
-    private @Nullable ForwardedResult runAtOnce(
-            Invocation invocation,
-            CompiledPlan plan,
-            Iterator<Upcoming> following,
-            Batch batch,
-            Schema schema) {
+    /// Whether a statement of a pipeline calls no other node if it runs on this one, as far as known.
+    private boolean staysWithin(NodeId leader, Routed statement) {
+        return statement.isAt(leader)
+                && (node.leaves().leadsOracle(leader) || !drawsSnapshot(statement.plan(), leader))
+                && !node.leaders()
+                        .callsOthers(
+                                leader,
+                                statement.plan().forwardability().keys(),
+                                statement.invocation().values(),
+                                session.callsBeforeStatement());
+    }
+
+    /// The statements of a leaf share a snapshot while they lock nothing.
+    private boolean drawsSnapshot(CompiledPlan plan, NodeId leader) {
+        if (active.isolation() != Isolation.READ_COMMITTED || plan.isPointQuery()) {
+            return false;
+        }
+        return plan.physical().writes() && active.lockMode() == LockMode.PESSIMISTIC
+                ? !plan.forwardability().isSingleRequest() && !plan.forwardability().isPlainInsert()
+                : leader.equals(node.env().node());
+    }
+
+    private static boolean runsRoutines(CompiledPlan plan) {
+        return plan.forwardability().nested().ranStatements();
+    }
+
+    private @Nullable ForwardedResult runAtOnce(Lookahead all, Batch batch, Schema schema) {
         // The first locks choose the primary key, and the first run of a plan shows which sequences
         // it draws from.
         boolean mayWrite = node.leaves().hasPrimary(starter.forLeaves(schema)) && lastPlan != null;
-        Predicate<CompiledPlan> isWanted =
-                each ->
-                        (mayWrite || !each.physical().writes())
-                                && !each.forwardability().nested().ranStatements()
-                                && !(node.leaders().of(each, schema) instanceof Unknown);
-        Candidate first = isWanted.test(plan) ? batch.check(invocation, plan) : null;
+        all.addTo(
+                batch,
+                SIBLINGS_MAX,
+                each -> (mayWrite || !each.physical().writes()) && !runsRoutines(each));
         ForwardedResult result = null;
-        if (first != null && batch.add(first)) {
-            extend(batch, following, SIBLINGS_MAX, isWanted, schema);
+        if (!batch.statements().isEmpty()) {
             List<List<Values>> drawn = drawAhead(batch, schema);
             batch.keepFirst(drawn.size());
             result =
@@ -342,7 +398,7 @@ public final class Forwarder implements TransactionListener {
                             drawn.isEmpty() ? List.of() : leaves.runAtOnce(batch, drawn, schema));
         }
         if (result == null) {
-            lastPlan = plan;
+            lastPlan = all.get(0).plan();
             lastValues = null;
             sequences.startJournal();
         }
@@ -403,33 +459,74 @@ public final class Forwarder implements TransactionListener {
                         instanceof PlanNode.Values;
     }
 
-    /// Adds statements of the pipeline until one cannot go with the others.
-    private void extend(
-            Batch batch,
-            Iterator<Upcoming> following,
-            int countMax,
-            Predicate<CompiledPlan> isWanted,
-            Schema schema) {
-        // Waiting for them and planning them counts against the first one's timeout.
-        Clock clock = node.env().clock();
-        long untilNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(requests.limitMillis());
-        try {
-            while (batch.statements().size() < countMax
-                    && clock.nanos() - untilNanos < 0
-                    && following.hasNext()) {
-                Candidate next = candidateOf(following.next(), batch, isWanted, schema);
-                if (next == null || !batch.add(next)) {
+    /// The statements of a pipeline, which are planned and routed as they are asked for. They end before the first that uses no table.
+    private final class Lookahead {
+        private final List<Routed> routed = new ArrayList<>();
+        private final Iterator<Upcoming> following;
+        private final Schema schema;
+
+        /// Waiting for them and planning them counts against the first one's timeout.
+        private final long untilNanos;
+
+        private boolean isOver;
+
+        Lookahead(Routed first, Iterator<Upcoming> following, Schema schema) {
+            this.following = following;
+            this.schema = schema;
+            untilNanos =
+                    node.env().clock().nanos()
+                            + TimeUnit.MILLISECONDS.toNanos(requests.limitMillis());
+            routed.add(first);
+        }
+
+        boolean has(int position) {
+            while (position >= routed.size() && !isOver) {
+                isOver = true;
+                try {
+                    Routed next =
+                            node.env().clock().nanos() - untilNanos < 0 && following.hasNext()
+                                    ? route(following.next(), schema)
+                                    : null;
+                    if (next != null && usesTables(next)) {
+                        routed.add(next);
+                        isOver = false;
+                    }
+                } catch (QuorateException early) {
+                    leaveToItsTurn(early);
+                }
+            }
+            return position < routed.size();
+        }
+
+        Routed get(int position) {
+            return routed.get(position);
+        }
+
+        /// Adds the first statements until one cannot go with the others.
+        void addTo(Batch batch, int countMax, Predicate<CompiledPlan> isWanted) {
+            for (int i = 0; i < countMax && has(i) && isWanted.test(get(i).plan()); i++) {
+                try {
+                    Candidate next = batch.check(get(i).invocation(), get(i).plan());
+                    if (next == null || !batch.add(next)) {
+                        return;
+                    }
+                } catch (QuorateException error) {
+                    if (i == 0) {
+                        throw error;
+                    }
+                    leaveToItsTurn(error);
                     return;
                 }
             }
-        } catch (QuorateException early) {
+        }
+
+        private static void leaveToItsTurn(QuorateException early) {
             Cancellation.check();
             log.debug("a later statement will fail in its turn reason=\"{}\"", early.message());
         }
     }
 
-    private @Nullable Candidate candidateOf(
-            Upcoming upcoming, Batch batch, Predicate<CompiledPlan> isWanted, Schema schema) {
+    private @Nullable Routed route(Upcoming upcoming, Schema schema) {
         long bytes = upcoming.sql().length();
         for (ByteSlice value : upcoming.values()) {
             bytes += value == null ? 0 : value.length();
@@ -458,8 +555,8 @@ public final class Forwarder implements TransactionListener {
                                         upcoming.binary(),
                                         session.format()));
         Invocation invocation = new Invocation(handle, values, upcoming.rowsMax());
-        CompiledPlan pruned = statements.planner().variantOf(plan, handle, invocation.values());
-        return isWanted.test(pruned) ? batch.check(invocation, pruned) : null;
+        CompiledPlan variant = statements.planner().variantOf(plan, handle, values);
+        return new Routed(invocation, variant, homeOf(variant, invocation));
     }
 
     /// Returns the first result, and keeps the others for their statements.
@@ -469,8 +566,8 @@ public final class Forwarder implements TransactionListener {
             ahead.add(new Ahead(sent.get(i).handle().source(), results.get(i)));
         }
         if (sent.size() > 1 && 4 * results.size() < sent.size() + 4) {
-            pausedStatements = nextPause - 1;
-            nextPause = Math.min(2 * nextPause, PAUSE_MAX);
+            statementsAlone = hasReturnedEarly ? sent.size() - Math.max(1, results.size()) : 0;
+            hasReturnedEarly = true;
         }
         batch.keepFirst(results.size());
         batch.releaseUnused();
@@ -479,7 +576,7 @@ public final class Forwarder implements TransactionListener {
 
     /// At a Sync, or the end of a simple query.
     public void endRequest() {
-        endMeasurement();
+        endObservation();
         if (lastPlan != null && lastValues == null) {
             lastValues = sequences.endJournal();
         }
@@ -496,15 +593,15 @@ public final class Forwarder implements TransactionListener {
 
     @Override
     public void beforeCommit() {
-        endMeasurement();
+        endObservation();
         Check.that(ahead.isEmpty(), "a pipeline runs the statements that it announced");
     }
 
     @Override
     public void endTransaction(boolean committed) {
         ahead.clear();
-        pausedStatements = 0;
-        nextPause = 1;
+        statementsAlone = 0;
+        hasReturnedEarly = false;
         lastPlan = null;
         lastValues = null;
     }

@@ -6,11 +6,12 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
-import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.txn.internal.LeafTransactions;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the sessions of a node share for forwarding.
@@ -20,22 +21,26 @@ public final class ForwardingNode {
 
     private final Env env;
     private final @Nullable LeafTransactions leaves;
-    private final TableLeaders leaders;
+    private final @Nullable KeyLeaders leaders;
+    private final Supplier<List<NodeId>> nodes;
     private final Function<ForwardRequest, ForwardReply> here;
     private final LongAdder forwarded;
     private final LongAdder returned;
     private volatile long lastCallNanos;
 
     /// @param leaves null if the node's transactions cannot have any
+    /// @param leaders null if the node has no route cache
     /// @param here runs a request on this node
     public ForwardingNode(
             Env env,
             @Nullable LeafTransactions leaves,
-            TableLeaders leaders,
+            @Nullable KeyLeaders leaders,
+            Supplier<List<NodeId>> nodes,
             Function<ForwardRequest, ForwardReply> here) {
         this.env = env;
         this.leaves = leaves;
         this.leaders = leaders;
+        this.nodes = nodes;
         this.here = here;
         forwarded = env.metrics().counter("quorate_sql_forwarded_total");
         returned = env.metrics().counter("quorate_sql_forward_returned_total");
@@ -45,8 +50,10 @@ public final class ForwardingNode {
     /// or give it another meaning.
     boolean isEnabled() {
         return leaves != null
+                && leaders != null
                 && !env.network().isDirect()
-                && env.clusterVersion() >= VersionRange.SUPPORTED.newest();
+                && env.clusterVersion() >= VersionRange.SUPPORTED.newest()
+                && nodes.get().size() > 1;
     }
 
     Env env() {
@@ -57,25 +64,26 @@ public final class ForwardingNode {
         return Check.present(leaves, "forwarding is enabled");
     }
 
-    TableLeaders leaders() {
-        return leaders;
+    KeyLeaders leaders() {
+        return Check.present(leaders, "forwarding is enabled");
     }
 
     ForwardReply runHere(ForwardRequest request) {
         return here.apply(request);
     }
 
-    /// @param tables of the first statement
-    CallResult<ForwardReply> call(
-            NodeId node, ForwardRequest request, List<TableDescriptor> tables) {
+    CallResult<ForwardReply> call(Home home, ForwardRequest request) {
         long beganNanos = env.clock().nanos();
         CallResult<ForwardReply> result =
-                env.network().call(node, ForwardWire.SERVICE, request, ForwardWire.CALL_NANOS);
-        if (result instanceof CallResult.Answered<ForwardReply>(ForwardReply reply)
-                && !reply.isMisplaced()) {
+                env.network()
+                        .call(home.node(), ForwardWire.SERVICE, request, ForwardWire.CALL_NANOS);
+        if (result instanceof CallResult.Answered<ForwardReply>(ForwardReply reply)) {
             lastCallNanos = env.clock().nanos() - beganNanos;
+            if (reply.correction() != null) {
+                leaders().learn(reply.correction());
+            }
         } else if (!Cancellation.isWanted()) {
-            leaders.doubt(tables);
+            leaders().doubt(home);
         }
         return result;
     }

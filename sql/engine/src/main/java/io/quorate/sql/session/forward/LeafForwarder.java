@@ -19,6 +19,7 @@ import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.SequenceCache.Values;
 import io.quorate.sql.session.forward.ForwardReply.Ending;
 import io.quorate.sql.session.forward.ForwardRequest.InLeaf;
+import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.runner.ForwardedResult;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.sql.session.runner.SessionSequences;
@@ -72,9 +73,9 @@ final class LeafForwarder {
         captured = session.transactions().captured();
     }
 
-    /// One after the other, in one leaf on the node that leads their tables.
+    /// One after the other, in one leaf on the node that leads their keys.
     List<ForwardedResult> runOn(
-            NodeId target, Batch batch, Schema schema, PlanReport.@Nullable Format explain) {
+            Home home, Batch batch, Schema schema, PlanReport.@Nullable Format explain) {
         List<Candidate> statements = batch.statements();
         InternalTransaction root = starter.forLeaves(schema);
         try (Fork fork = node.leaves().fork(root, rangesOf(statements, schema), false)) {
@@ -85,18 +86,19 @@ final class LeafForwarder {
                             statements,
                             sequences.state(schema),
                             active.hiddenRows(),
-                            explain);
+                            explain,
+                            home);
             CompiledPlan first = statements.getFirst().plan();
-            List<TableDescriptor> tables = statements.getFirst().tables();
             long askedNanos = node.env().clock().bootNanos();
             CallResult<ForwardReply> called =
                     sharesLocks(root, statements)
-                            ? callForLocks(target, request, tables, fork)
-                            : node.call(target, request, tables);
+                            ? callForLocks(home, request, fork)
+                            : node.call(home, request);
             if (!(called instanceof CallResult.Answered<ForwardReply>(ForwardReply reply))) {
                 node.count(0, true);
                 return List.of();
             }
+            statements.getFirst().notePlacement(reply);
             if (!adopt(fork, reply, batch, schema)) {
                 sequences.continueFrom(new SequenceState(Map.of(), 0, reply.allDrawn()), schema);
                 statements
@@ -111,7 +113,7 @@ final class LeafForwarder {
             }
             List<ForwardedResult> results = new ArrayList<>(reply.results().size());
             for (ForwardReply.Result result : reply.results()) {
-                results.add(accept(statements.get(results.size()), result, target));
+                results.add(accept(statements.get(results.size()), result, home.node()));
             }
             if (results.size() < statements.size()) {
                 statements.get(results.size()).noteReturned(reply.ending());
@@ -129,11 +131,10 @@ final class LeafForwarder {
     }
 
     /// After a cancel it still waits briefly for the reply, and discards it.
-    private CallResult<ForwardReply> callForLocks(
-            NodeId target, ForwardRequest request, List<TableDescriptor> tables, Fork fork) {
+    private CallResult<ForwardReply> callForLocks(Home home, ForwardRequest request, Fork fork) {
         Promise<CallResult<ForwardReply>> result = new Promise<>();
         if (Cancellation.seeThrough(
-                node.env(), "forward", () -> result.complete(node.call(target, request, tables)))) {
+                node.env(), "forward", () -> result.complete(node.call(home, request)))) {
             return result.await();
         }
         Cancellation.ignore(() -> result.await(node.env(), CANCEL_WAIT_NANOS));
@@ -168,6 +169,7 @@ final class LeafForwarder {
                                 List.of(statements.get(i)),
                                 new SequenceState(before.current(), before.lastOid(), drawn.get(i)),
                                 active.hiddenRows() + i * HIDDEN_ROWS_PER_SIBLING,
+                                null,
                                 null));
             }
             List<ForwardReply> replies = runAll(all);
@@ -259,7 +261,7 @@ final class LeafForwarder {
         Set<Long> seen = new HashSet<>();
         List<KeyRange> ranges = new ArrayList<>();
         for (Candidate statement : statements) {
-            for (TableDescriptor table : statement.tables()) {
+            for (TableDescriptor table : statement.tables(schema)) {
                 if (seen.add(table.oid())) {
                     ranges.addAll(
                             Keys.ofTable(

@@ -3,6 +3,7 @@ package io.quorate.sql.session.forward;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.runner.SequenceState;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionClock;
@@ -63,7 +64,8 @@ final class Requests {
             List<Candidate> statements,
             SequenceState sequences,
             int hiddenRows,
-            PlanReport.@Nullable Format explain) {
+            PlanReport.@Nullable Format explain,
+            @Nullable Home home) {
         SessionClock clock = session.transactions().clock();
         List<ForwardRequest.Call> calls = new ArrayList<>(statements.size());
         statements.forEach(statement -> calls.add(statement.call()));
@@ -78,6 +80,9 @@ final class Requests {
                 sequences,
                 scope,
                 calls,
-                explain);
+                explain,
+                home == null
+                        ? null
+                        : new ForwardRequest.Route(home.key(), home.region().epoch().version()));
     }
 }

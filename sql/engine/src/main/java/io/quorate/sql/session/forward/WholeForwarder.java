@@ -1,16 +1,14 @@
 package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
 import io.quorate.common.env.Network.CallResult;
-import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Shortcut;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.session.forward.ForwardReply.Ending;
+import io.quorate.sql.session.forward.KeyLeaders.Home;
 import io.quorate.sql.session.runner.ForwardedResult;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.state.SessionScope;
@@ -40,10 +38,7 @@ final class WholeForwarder {
 
     /// Null if it did not commit and never will. Throws TRANSACTION_RESOLUTION_UNKNOWN if that cannot be found out.
     @Nullable ForwardedResult run(
-            Candidate statement,
-            NodeId target,
-            Schema schema,
-            PlanReport.@Nullable Format explain) {
+            Candidate statement, Home home, Schema schema, PlanReport.@Nullable Format explain) {
         PhysicalPlan plan = statement.plan().physical();
         boolean isOptimistic =
                 session.transactions().active().lockMode() == LockMode.OPTIMISTIC
@@ -51,11 +46,8 @@ final class WholeForwarder {
                                 && !statement.call().nested().ranStatements()
                                 && !statement.plan().contention().claimLockingRun()
                                 && node.env().allows(Shortcut.OPTIMISTIC_FIRST));
-        TableDescriptor table =
-                Check.present(
-                        schema.table(statement.tables().getFirst().oid()),
-                        "a plan's table is in its schema");
-        Receipt receipt = node.leaves().openReceipt(Keys.receiptsOf(table));
+        Receipt receipt =
+                node.leaves().openReceipt(Keys.receiptsNear(home.key(), home.region().range()));
         if (receipt == null) {
             return null;
         }
@@ -66,9 +58,10 @@ final class WholeForwarder {
                         List.of(statement),
                         sequences.state(schema),
                         0,
-                        explain);
-        ForwardReply reply =
-                replyOf(node.call(target, request, statement.tables()), request, receipt);
+                        explain,
+                        home);
+        ForwardReply reply = replyOf(node.call(home, request), request, receipt);
+        statement.notePlacement(reply);
         sequences.continueFrom(reply.sequences(), schema);
         node.count(reply.results().size(), reply.results().isEmpty());
         if (reply.results().isEmpty()) {
@@ -78,7 +71,7 @@ final class WholeForwarder {
         if (reply.ending() == Ending.COMMITTED) {
             session.login().client().afterCommit();
         }
-        return statement.resultOf(reply.results().getFirst(), target);
+        return statement.resultOf(reply.results().getFirst(), home.node());
     }
 
     private ForwardReply replyOf(

@@ -3,7 +3,9 @@ package io.quorate.sql.session.locking;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables;
 import io.quorate.sql.exec.NestedTables.Lock;
+import io.quorate.sql.exec.route.PlanKeys;
 import io.quorate.sql.plan.PhysicalPlan;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
@@ -12,12 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the [NestedTables] of the client's statement, from [#start] to [#end]. For the session's thread.
 public final class NestedTableLog {
+    /// So many statements tell where a routine should run.
+    private static final int RUNS_MAX = 8;
+
     private static final Comparator<Lock> ORDER =
             Comparator.comparingLong(Lock::table).thenComparing(Lock::mode);
 
     private final SortedSet<Long> changed = new TreeSet<>();
     private final SortedSet<Long> scanned = new TreeSet<>();
     private final SortedSet<Lock> locks = new TreeSet<>(ORDER);
+    private final List<PlanKeys.Run> runs = new ArrayList<>(0);
     private boolean isStarted;
     private boolean writes;
     private boolean locksOnDemand;
@@ -32,17 +38,25 @@ public final class NestedTableLog {
 
     /// A routine runs this plan.
     @SuppressWarnings("ReferenceEquality") // A loop repeats one plan.
-    public void add(CompiledPlan compiled) {
+    public void add(CompiledPlan compiled, @Nullable Object[] parameters) {
         PhysicalPlan plan = compiled.physical();
         if (!isStarted || plan == last) {
             return;
         }
         last = plan;
+        if (runs.size() < RUNS_MAX && !compiled.forwardability().keys().isEmpty()) {
+            runs.add(new PlanKeys.Run(compiled.forwardability().keys(), parameters));
+        }
         writes |= plan.writes();
         plan.changedTables().forEach(table -> changed.add(table.oid()));
         plan.access().scanned().forEach(table -> scanned.add(table.oid()));
         locks.addAll(compiled.locks().all());
         locksOnDemand |= compiled.locks().hasOnDemandMembers();
+    }
+
+    /// The first statements on tables so far.
+    public List<PlanKeys.Run> runs() {
+        return List.copyOf(runs);
     }
 
     public NestedTables end() {
@@ -70,6 +84,7 @@ public final class NestedTableLog {
             changed.clear();
             scanned.clear();
             locks.clear();
+            runs.clear();
         }
     }
 }

@@ -75,6 +75,10 @@ final class Admission {
             Schema schema = lockTables(statement);
             CompiledPlan plan = statement.planFor(schema);
             InternalTransaction transaction = source.open(schema, plan);
+            if (isFirstTry && needsNoFreshSnapshot(statement, plan, transaction)) {
+                locks.fence();
+                transaction.acceptRecentSnapshot(statement.allowsRecentSnapshot());
+            }
             if (guard.admit(schema, plan, transaction, isFirstTry)) {
                 transaction.setPlanCheck(() -> guard.admit(schema, plan, transaction, false));
                 return new Admitted(schema, plan, transaction, statement.canRestart());
@@ -86,6 +90,16 @@ final class Admission {
             source.refused();
             Cancellation.check();
         }
+    }
+
+    /// A plain INSERT locks its keys and their parents, and runs again if one has changed since its snapshot.
+    private boolean needsNoFreshSnapshot(
+            RowStatement statement, CompiledPlan plan, InternalTransaction transaction) {
+        return statement.allowsRecentSnapshot()
+                || (plan.forwardability().isPlainInsert()
+                        && statement.canRestart()
+                        && !transaction.isOptimistic()
+                        && !active.changesSchema());
     }
 
     /// Returns the schema of the plan whose locks are held. If a table was being changed, it is the one after the change.

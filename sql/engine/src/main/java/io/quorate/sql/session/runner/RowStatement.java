@@ -15,6 +15,7 @@ public final class RowStatement {
     private final @Nullable Meter meter;
     private int rowsMax;
     private boolean canRestart = true;
+    private boolean allowsRecentSnapshot;
     private @Nullable CompiledPlan plan;
     private @Nullable Schema plannedFor;
 
@@ -36,6 +37,16 @@ public final class RowStatement {
     /// Promises that no more than so many rows will be fetched, so that a query locks no others. 0 for all.
     public void stopAfter(int rows) {
         rowsMax = rows;
+    }
+
+    /// Promises that this node has drawn a timestamp since the client sent the statement, and that the transaction has locked
+    /// nothing since then.
+    public void allowRecentSnapshot() {
+        allowsRecentSnapshot = true;
+    }
+
+    boolean allowsRecentSnapshot() {
+        return allowsRecentSnapshot;
     }
 
     /// False if its parent executes it, as COPY does. It then locks the tables of all its foreign keys beforehand, because a

@@ -10,6 +10,8 @@ import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.coprocessor.PureContext;
+import io.quorate.sql.function.CallContext;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -94,6 +96,11 @@ public final class SessionScope {
     /// How values are read and shown.
     public SessionFormat format() {
         return derived.format(schema(), transactions.clock().transactionMicros());
+    }
+
+    /// What expressions may read of the session before their statement begins.
+    public CallContext callsBeforeStatement() {
+        return PureContext.at(format(), settings()::get);
     }
 
     /// Whether queries may run on several nodes.

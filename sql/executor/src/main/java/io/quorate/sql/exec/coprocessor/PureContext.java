@@ -9,27 +9,39 @@ import io.quorate.sql.function.LockCalls;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.type.SessionFormat;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What functions find at a region, where there is no session: one that asks for it makes the region give
 /// up.
 public final class PureContext implements CallContext {
-    public static final PureContext INSTANCE = new PureContext(null, true);
+    public static final PureContext INSTANCE = new PureContext(null, null, true);
 
     /// For constants. A call that has a notice to send is left to the run, which has a client.
-    public static final PureContext FOLDING = new PureContext(null, false);
+    public static final PureContext FOLDING = new PureContext(null, null, false);
 
     private final @Nullable SessionFormat format;
+    private final @Nullable Function<String, @Nullable String> settings;
     private final boolean dropsNotices;
 
-    private PureContext(@Nullable SessionFormat format, boolean dropsNotices) {
+    private PureContext(
+            @Nullable SessionFormat format,
+            @Nullable Function<String, @Nullable String> settings,
+            boolean dropsNotices) {
+        this.settings = settings;
         this.dropsNotices = dropsNotices;
         this.format = format;
     }
 
     /// One that knows a session's formats and the time of its transaction, and nothing else.
     public static PureContext at(SessionFormat format) {
-        return new PureContext(format, true);
+        return new PureContext(format, null, true);
+    }
+
+    /// One that also reads the session's settings.
+    public static PureContext at(
+            SessionFormat format, Function<String, @Nullable String> settings) {
+        return new PureContext(format, settings, true);
     }
 
     private static QuorateException noSession() {
@@ -90,7 +102,10 @@ public final class PureContext implements CallContext {
 
     @Override
     public @Nullable String setting(String name) {
-        throw noSession();
+        if (settings == null) {
+            throw noSession();
+        }
+        return settings.apply(name);
     }
 
     @Override

@@ -31,6 +31,9 @@ public final class Frame {
     private @Nullable List<Resource> resources;
     private @Nullable Invocations series;
 
+    /// Null where they are those of the run.
+    private @Nullable Evaluators ownEvaluators;
+
     /// The one that gave a row last.
     private @Nullable Lookahead lookahead;
 
@@ -52,6 +55,14 @@ public final class Frame {
     /// For expressions that look at nothing but their row, where no statement runs.
     public static Frame ofExpressions(CallContext call) {
         return new Frame(null, call, null, new Object[0]);
+    }
+
+    /// For compiled expressions that look at nothing but their arguments, where no statement runs.
+    public static Frame ofArguments(
+            CallContext call, Evaluators evaluators, @Nullable Object[] arguments) {
+        Frame frame = new Frame(null, call, null, arguments);
+        frame.ownEvaluators = evaluators;
+        return frame;
     }
 
     /// For a subquery invoked from this frame.
@@ -115,7 +126,7 @@ public final class Frame {
 
     /// The compiled form of an expression of the running plan. A hash lookup: tight loops keep the result.
     public Evaluator evaluator(Scalar scalar) {
-        return run().evaluators().of(scalar);
+        return (ownEvaluators == null ? run().evaluators() : ownEvaluators).of(scalar);
     }
 
     public @Nullable Evaluator optionalEvaluator(@Nullable Scalar scalar) {

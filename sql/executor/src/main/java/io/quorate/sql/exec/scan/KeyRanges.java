@@ -99,6 +99,13 @@ public final class KeyRanges {
         return access.spans().size() == 1 ? ranges : merged(ranges, index.hashBuckets() > 0);
     }
 
+    /// The ranges of one span whose operands need no row.
+    public static List<KeyRange> of(TableRows rows, Span span, Frame frame) {
+        List<KeyRange> ranges = new ArrayList<>(1);
+        new KeyRanges(rows, span, frame, new Object[0]).addTo(ranges);
+        return ranges;
+    }
+
     /// Adds a range to disjoint ones, which are kept by their starts, unless it is empty or overlaps one of them.
     public static boolean addIfDisjoint(KeyRange range, NavigableMap<ByteSlice, KeyRange> ranges) {
         Map.Entry<ByteSlice, KeyRange> below = ranges.lowerEntry(endOf(range));

@@ -92,9 +92,8 @@ class ForwardingFaultsTest {
                 """);
         other.run("ALTER TABLE accounts TRANSFER LEADER TO " + leader.value());
         world.runFor(Duration.ofSeconds(2));
-        // The first statement on a table makes the gateway look for its leader.
+        // The gateway's own requests correct its routes.
         client.run("SELECT * FROM accounts, events");
-        world.runFor(Duration.ofMillis(20));
         client.runForwarded(INSERT.replace("new", "old"));
         // The third call has the cached plan, and shows which tables the function uses.
         for (int run = 0; run < 3; run++) {
@@ -175,6 +174,92 @@ class ForwardingFaultsTest {
                 .isEmpty();
     }
 
+    @Test
+    void aReceiptAmongTheRowsIsInvisibleAndOutlastsASplitAndAMove() {
+        other.run("ALTER TABLE accounts SPLIT AT (2)");
+        String update =
+                "UPDATE accounts SET balance = balance + 1 WHERE id = 3 RETURNING balance, repeat('x', 20000)";
+        client.runForwarded(update);
+        long atOnce = cluster.everCounted("quorate_txn_committed_at_once_total");
+        world.network().cut(leader, gateway);
+        Promise<String> result = client.start(update);
+        world.runFor(Duration.ofMillis(100));
+        world.network().heal();
+        assertThat(cluster.everCounted("quorate_txn_committed_at_once_total"))
+                .as("the receipt lies in the region of the row")
+                .isEqualTo(atOnce + 1);
+        other.run("ALTER TABLE accounts SPLIT AT (3)");
+        world.runFor(Duration.ofMillis(200));
+        other.run("ALTER TABLE accounts TRANSFER LEADER OF (2) TO " + third.value());
+        assertThat(result.isDone()).isFalse();
+
+        assertThat(await(result)).isEqualTo("2|" + "x".repeat(20_000));
+        assertThat(other.run("SELECT * FROM accounts ORDER BY id DESC")).isEqualTo("3|2 2|0 1|0");
+        assertThat(other.run("SELECT count(*) FROM accounts")).isEqualTo("3");
+        assertThat(other.run("ADMIN CHECK TABLE accounts")).isEmpty();
+    }
+
+    // Stale routes.
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT * FROM accounts WHERE id >= 3 AND id < 9",
+                "UPDATE accounts SET balance = 1 WHERE id = 3"
+            })
+    void aGatewayThatOnlyForwardsFollowsASplitAndAMove(String statement) {
+        other.run("ALTER TABLE accounts SPLIT AT (3)");
+        world.runFor(Duration.ofMillis(200));
+        other.run("ALTER TABLE accounts TRANSFER LEADER OF (3) TO " + third.value());
+        long returned = counter("quorate_sql_forward_returned_total");
+
+        assertThat(client.runForwarded("EXPLAIN ANALYZE " + statement))
+                .contains("Node: " + leader.value());
+        assertThat(client.runForwarded("EXPLAIN ANALYZE " + statement))
+                .contains("Node: " + third.value());
+        assertThat(counter("quorate_sql_forward_returned_total")).isEqualTo(returned);
+    }
+
+    @Test
+    void anInsertWithoutAFreshSnapshotSeesWhatOthersHaveCommitted() {
+        other.run(
+                "CREATE FUNCTION known() RETURNS bigint STABLE LANGUAGE sql AS 'SELECT count(*) FROM accounts'");
+        other.run(
+                "CREATE TABLE cards (id int PRIMARY KEY, account int REFERENCES accounts, seen bigint DEFAULT known())");
+        Connection writer = new Connection(leader);
+        client.run("SET statement_forwarding = off");
+        client.run("BEGIN");
+        client.run("INSERT INTO cards VALUES (1, 1, 0)");
+
+        writer.run("INSERT INTO accounts VALUES (4, 0)");
+        client.run("INSERT INTO cards VALUES (2, 4, 0)");
+        writer.run("INSERT INTO accounts VALUES (5, 0)");
+        assertThat(client.run("INSERT INTO cards VALUES (3, 1) RETURNING seen")).isEqualTo("5");
+        writer.run("DELETE FROM accounts WHERE id = 5");
+        client.run("INSERT INTO accounts VALUES (5, 1)");
+        writer.run("DELETE FROM accounts WHERE id = 3");
+        assertThat(await(client.start("INSERT INTO cards VALUES (4, 3, 0)"))).isEqualTo("23503");
+    }
+
+    @Test
+    void aQueryBehindALockInAPipelineSeesWhatTheHolderCommitted() {
+        other.run("ALTER TABLE accounts TRANSFER LEADER TO " + third.value());
+        client.run("SELECT * FROM accounts, events");
+        Connection holder = new Connection(leader);
+        holder.run("BEGIN");
+        holder.run("SELECT FROM accounts WHERE id = 1 FOR UPDATE");
+        holder.run("UPDATE accounts SET balance = 7 WHERE id = 2");
+        long before = forwarded();
+        String sum = "SELECT sum(balance) FROM accounts";
+        Promise<String> result =
+                client.start(sum, "SELECT FROM accounts WHERE id = 1 FOR UPDATE", sum);
+        world.runFor(Duration.ofMillis(10));
+        holder.run("COMMIT");
+
+        assertThat(await(result)).isEqualTo("7");
+        assertThat(forwarded()).isEqualTo(before + 3);
+    }
+
     // Leaves.
 
     @ParameterizedTest
@@ -182,7 +267,10 @@ class ForwardingFaultsTest {
     void aTransactionSurvivesTheNodeThatRanItsStatements(String level) {
         client.run("BEGIN ISOLATION LEVEL " + level);
         client.runForwarded("UPDATE accounts SET balance = balance + 1 WHERE id = 1");
-        String row = client.runForwarded(INSERT);
+        // A plain INSERT of one row would stay on the gateway.
+        String row =
+                client.runForwarded(
+                        INSERT.replace("RETURNING", "ON CONFLICT DO NOTHING RETURNING"));
         Promise<String> result =
                 client.start("UPDATE accounts SET balance = balance + 10 WHERE id <= 2");
         world.runFor(ONE_WAY.multipliedBy(3).dividedBy(2));
@@ -245,12 +333,12 @@ class ForwardingFaultsTest {
         client.run("BEGIN");
         client.run("UPDATE accounts SET balance = 5 WHERE id = 1");
         client.run("INSERT INTO accounts SELECT i, 1 FROM generate_series(101, 700) i");
-        client.runForwarded("UPDATE accounts SET balance = balance + 1 WHERE id = 700");
+        client.runForwarded("UPDATE accounts SET balance = balance + 1 WHERE id >= 700");
 
         long returned = counter("quorate_sql_forward_returned_total");
         assertThat(
                         client.run(
-                                "UPDATE accounts SET balance = balance + 2 WHERE id = 1 RETURNING balance"))
+                                "UPDATE accounts SET balance = balance + 2 WHERE id <= 1 RETURNING balance"))
                 .isEqualTo("7");
         assertThat(client.run("SELECT sum(balance) FROM accounts")).isEqualTo("608");
         assertThat(counter("quorate_sql_forward_returned_total")).isEqualTo(returned + 2);

@@ -25,7 +25,8 @@ record DisturbingNetwork(Network network, Reshaper reshaper, Set<String> served)
                                 new RegionCall(
                                         disturb(call.request()),
                                         call.readsNewest(),
-                                        call.drawsTimestamp())
+                                        call.drawsTimestamp(),
+                                        call.readsReceipt())
                         : request;
         return network.call(to, service, sent, timeoutNanos);
     }
