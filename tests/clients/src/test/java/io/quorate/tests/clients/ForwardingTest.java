@@ -194,7 +194,7 @@ class ForwardingTest {
                             Rows.execute(connection, "BEGIN");
                             try (PreparedStatement update =
                                     connection.prepareStatement(
-                                            "UPDATE items SET n = n + ? WHERE id = ?")) {
+                                            "UPDATE items SET n = n + ? WHERE id = ? AND n >= 0")) {
                                 for (int i = 0; i < types.length; i++) {
                                     update.setObject(1, 32_767, types[i]);
                                     update.setObject(2, i + 1, types[i]);
