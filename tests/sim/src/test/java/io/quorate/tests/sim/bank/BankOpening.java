@@ -24,7 +24,11 @@ public final class BankOpening {
     }
 
     void open() {
-        BankKeys.BORDERS.forEach(border -> Statements.patiently(node.env(), () -> split(border)));
+        open(BankKeys.BORDERS);
+    }
+
+    void open(List<ByteSlice> borders) {
+        borders.forEach(border -> Statements.patiently(node.env(), () -> split(border)));
         Statements.patiently(node.env(), this::fill);
     }
 

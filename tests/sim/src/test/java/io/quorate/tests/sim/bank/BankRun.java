@@ -2,6 +2,7 @@ package io.quorate.tests.sim.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.SimRandom;
@@ -11,6 +12,9 @@ import io.quorate.tests.sim.HaltJudge;
 import io.quorate.tests.sim.LeaderMover;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
+import io.quorate.tests.sim.slices.MovingSlices;
+import io.quorate.tests.sim.slices.PrefixGroup;
+import io.quorate.tests.sim.slices.SliceChanges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +22,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a bank on a cluster of three nodes, under faults drawn from the seed: clients on every
-/// node move money, count it and use registers, and die with their node.
+/// node move money, count it and use registers, and die with their node. In one run of four the keys are a co-location group with
+/// [moving slices][MovingSlices].
 final class BankRun implements AutoCloseable {
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
     private static final Duration FAULTS_LAST = Duration.ofSeconds(6);
@@ -39,7 +44,11 @@ final class BankRun implements AutoCloseable {
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(2));
 
+    private static final PlacementRules GROUP =
+            PrefixGroup.rules("account/", "ledger/", "register/");
+
     private final SimWorld world;
+    private final boolean hasSlices;
     private final FaultPlan plan;
     private final Cluster cluster;
     private final BankBook book = new BankBook();
@@ -56,9 +65,9 @@ final class BankRun implements AutoCloseable {
             long steps,
             int committed,
             int audits,
-            int faults,
             long swept,
-            long splits) {}
+            long splits,
+            SliceChanges slices) {}
 
     /// Prints what came of the runs of the given seeds, for another JVM to be compared with.
     public static void main(String[] seeds) {
@@ -94,10 +103,22 @@ final class BankRun implements AutoCloseable {
     private BankRun(long seed, Cluster.Switches switches, @Nullable FaultPlan given) {
         world = new SimWorld(seed);
         SimRandom random = world.random("run");
-        plan = given == null ? FaultPlan.drawn(random, FAULTS_LAST) : given;
+        hasSlices =
+                given == null
+                        && switches.equals(Cluster.Switches.NONE)
+                        && MovingSlices.isChosen(seed, 4);
+        plan =
+                given != null
+                        ? given
+                        : hasSlices
+                                ? MovingSlices.faults(random)
+                                : FaultPlan.drawn(random, FAULTS_LAST);
         workers = new Workers(world, plan);
-        thinkNanosMax = random.between(30_000_000, 300_000_000);
-        cluster = new Cluster(world, switches, Cluster.drawSplits(world), this::startWorkers);
+        thinkNanosMax = random.between(hasSlices ? 100_000_000 : 30_000_000, 300_000_000);
+        cluster =
+                hasSlices
+                        ? MovingSlices.cluster(world, this::startNode)
+                        : new Cluster(world, switches, Cluster.drawSplits(world), this::startNode);
     }
 
     /// Runs and judges: throws an AssertionError if a promise was broken.
@@ -106,7 +127,12 @@ final class BankRun implements AutoCloseable {
         if (loser != null) {
             loser.start(plan.length());
         }
-        int faults = workers.workThroughFaults();
+        SliceChanges slices = SliceChanges.NONE;
+        if (hasSlices) {
+            slices = new MovingSlices(world, cluster).workThroughFaults(workers);
+        } else {
+            workers.workThroughFaults();
+        }
         assertThat(book.committed()).as("transfers that committed").isPositive();
         assertThat(book.audits()).as("audits").isPositive();
         new BankClosing(world, cluster.node(Cluster.NODES.getLast())).judge(book);
@@ -117,9 +143,9 @@ final class BankRun implements AutoCloseable {
                 world.steps(),
                 book.committed(),
                 book.audits(),
-                faults,
                 cluster.swept(),
-                cluster.automaticSplits());
+                cluster.automaticSplits(),
+                slices);
     }
 
     @Override
@@ -130,16 +156,24 @@ final class BankRun implements AutoCloseable {
     private void openBank() {
         assertThat(world.runUntil(cluster::isOpen, OPENING_MAX)).as("the nodes open").isTrue();
         Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
-        world.run(first.env(), () -> new BankOpening(first).open());
+        world.run(
+                first.env(),
+                () -> new BankOpening(first).open(hasSlices ? List.of() : BankKeys.BORDERS));
         open = true;
         Cluster.NODES.forEach(id -> startWorkers(cluster.node(id)));
     }
 
-    /// In each life of a node, once the bank is open.
-    private void startWorkers(Cluster.Node node) {
-        if (!open) {
-            return;
+    /// In each life of a node.
+    private void startNode(Cluster.Node node) {
+        if (hasSlices) {
+            node.raft().regionPlacement().follow(() -> GROUP);
         }
+        if (open && Cluster.NODES.contains(node.id())) {
+            startWorkers(node);
+        }
+    }
+
+    private void startWorkers(Cluster.Node node) {
         int life = ++lives;
         List<Worker> started = new ArrayList<>();
         for (int number = 0; number < 2; number++) {
@@ -154,9 +188,12 @@ final class BankRun implements AutoCloseable {
                 new TxnRegisterClient(
                         world, node, life, world.random("register client " + name), registers);
         started.add(worker(node, "registers " + name, register::operate));
-        LeaderMover mover = new LeaderMover(node, world.random("mover " + name));
-        started.add(
-                new Worker(world, node.env(), "moves " + name, 20 * thinkNanosMax, mover::move));
+        if (!hasSlices) {
+            LeaderMover mover = new LeaderMover(node, world.random("mover " + name));
+            started.add(
+                    new Worker(
+                            world, node.env(), "moves " + name, 20 * thinkNanosMax, mover::move));
+        }
         workers.started(node.id(), started);
     }
 

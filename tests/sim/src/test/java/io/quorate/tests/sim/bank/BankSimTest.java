@@ -7,9 +7,11 @@ import io.quorate.raftstore.FaultSwitches;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.tests.sim.Cluster.Switches;
 import io.quorate.tests.sim.SeedRunner;
+import io.quorate.tests.sim.slices.SliceChanges;
 import io.quorate.txn.api.TxnFaults;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
@@ -20,12 +22,15 @@ class BankSimTest {
     void moneyIsNeitherMadeNorLostUnderFaults() {
         LongAdder swept = new LongAdder();
         LongAdder splits = new LongAdder();
+        AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
         new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", 4, 500)
                 .run(seed -> {
                     BankRun.Outcome outcome = BankRun.run(seed, Switches.NONE);
                     swept.add(outcome.swept());
                     splits.add(outcome.splits());
+                    slices.accumulateAndGet(outcome.slices(), SliceChanges::plus);
                 });
+        slices.get().judge(SliceChanges.FAULT_RUNS_MIN);
         assertThat(splits.sum()).as("automatic splits").isPositive();
         assertThat(swept.sum()).as("old versions deleted meanwhile").isGreaterThan(1_000);
     }

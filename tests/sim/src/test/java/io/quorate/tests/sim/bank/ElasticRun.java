@@ -178,7 +178,7 @@ final class ElasticRun implements AutoCloseable {
                 first.env(),
                 () -> {
                     new BankOpening(first).open();
-                    sqlClient(first, "opening").open();
+                    sqlClient(first, "opening").open(false);
                 });
         open = true;
         cluster.running().forEach(node -> world.run(node.env(), () -> startWorkers(node)));

@@ -90,7 +90,7 @@ final class RecoveryRun implements AutoCloseable {
         cluster = Cluster.withoutCollector(world, Cluster.drawSplits(world), this::startEngine);
         assertThat(world.runUntil(cluster::isOpen, MINUTE)).as("the nodes open").isTrue();
         Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
-        world.run(first.env(), () -> client(first, "opening").open());
+        world.run(first.env(), () -> client(first, "opening").open(false));
         sql(first.id(), "CREATE INDEX ON ledger (debit)", "ALTER TABLE account SCATTER");
     }
 

@@ -39,12 +39,20 @@ final class SqlBankClient {
     }
 
     /// Makes the tables and fills them.
-    void open() {
+    ///
+    /// @param isGroup whether they form a co-location group, or else are split by hand
+    void open(boolean isGroup) {
         sql.execute("CREATE TABLE account (id INT PRIMARY KEY, balance BIGINT NOT NULL)");
         sql.execute(
-                "CREATE TABLE ledger (id TEXT PRIMARY KEY, debit INT NOT NULL,"
-                        + " credit INT NOT NULL, amount BIGINT NOT NULL)");
-        sql.execute("ALTER TABLE account SPLIT AT (3), (6)");
+                "CREATE TABLE ledger (id TEXT, debit INT NOT NULL,"
+                        + " credit INT NOT NULL, amount BIGINT NOT NULL, "
+                        + (isGroup
+                                ? "PRIMARY KEY (debit, id), FOREIGN KEY (debit) REFERENCES account)"
+                                : "PRIMARY KEY (id))"));
+        sql.execute(
+                isGroup
+                        ? "CREATE INDEX ON ledger (debit, amount)"
+                        : "ALTER TABLE account SPLIT AT (3), (6)");
         for (int account = 0; account < BankKeys.ACCOUNTS; account++) {
             sql.execute(
                     "INSERT INTO account VALUES ("

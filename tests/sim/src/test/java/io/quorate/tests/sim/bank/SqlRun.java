@@ -14,18 +14,22 @@ import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
+import io.quorate.tests.sim.slices.MovingSlices;
+import io.quorate.tests.sim.slices.SliceChanges;
 import io.quorate.txn.api.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The bank in SQL: sessions on every node of a cluster, under faults drawn from the seed.
+/// The bank in SQL: sessions on every node of a cluster, under faults drawn from the seed. In every other run the tables are a
+/// co-location group with [moving slices][MovingSlices].
 final class SqlRun implements AutoCloseable {
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
     private static final Duration FAULTS_LAST = Duration.ofSeconds(6);
 
     private final SimWorld world;
+    private final boolean hasSlices;
     private final Cluster cluster;
     private final Workers workers;
     private final BankBook book = new BankBook();
@@ -38,7 +42,7 @@ final class SqlRun implements AutoCloseable {
     private boolean open;
 
     /// What came of a run.
-    record Outcome(long traceHash, long steps, int committed, int audits, int faults) {}
+    record Outcome(long traceHash, long steps, int committed, int audits, SliceChanges slices) {}
 
     /// Prints what came of the runs of the given seeds, for another JVM to be compared with.
     public static void main(String[] seeds) {
@@ -57,24 +61,40 @@ final class SqlRun implements AutoCloseable {
         world = new SimWorld(seed);
         world.varyShortcuts();
         SimRandom random = world.random("run");
-        workers = new Workers(world, FaultPlan.drawn(random, FAULTS_LAST));
-        thinkNanosMax = random.between(30_000_000, 300_000_000);
+        hasSlices = MovingSlices.isChosen(seed, 2);
+        workers =
+                new Workers(
+                        world,
+                        hasSlices
+                                ? MovingSlices.faults(random)
+                                : FaultPlan.drawn(random, FAULTS_LAST));
+        thinkNanosMax = random.between(30_000_000, hasSlices ? 120_000_000 : 300_000_000);
         cluster =
-                new Cluster(
-                        world, Cluster.Switches.NONE, Cluster.drawSplits(world), this::startEngine);
+                hasSlices
+                        ? MovingSlices.cluster(world, this::startEngine)
+                        : new Cluster(
+                                world,
+                                Cluster.Switches.NONE,
+                                Cluster.drawSplits(world),
+                                this::startEngine);
     }
 
     /// Runs and judges: throws an AssertionError if a promise was broken.
     private Outcome run() {
         assertThat(world.runUntil(cluster::isOpen, OPENING_MAX)).as("the nodes open").isTrue();
         Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
-        world.run(first.env(), () -> client(first, "opening").open());
+        world.run(first.env(), () -> client(first, "opening").open(hasSlices));
         open = true;
         for (NodeId id : Cluster.NODES) {
             Cluster.Node node = cluster.node(id);
             world.run(node.env(), () -> startWorkers(node));
         }
-        int faults = workers.workThroughFaults();
+        SliceChanges slices = SliceChanges.NONE;
+        if (hasSlices) {
+            slices = new MovingSlices(world, cluster).workThroughFaults(workers);
+        } else {
+            workers.workThroughFaults();
+        }
         Cluster.Node last = cluster.node(Cluster.NODES.getLast());
         world.run(
                 last.env(),
@@ -85,7 +105,7 @@ final class SqlRun implements AutoCloseable {
         assertThat(book.committed()).as("transfers that committed").isPositive();
         judgeDroppedRows(last);
         return new Outcome(
-                world.traceHash(), world.steps(), book.committed(), book.audits(), faults);
+                world.traceHash(), world.steps(), book.committed(), book.audits(), slices);
     }
 
     /// The rows of a dropped table are there at first, and gone before long.
@@ -125,7 +145,7 @@ final class SqlRun implements AutoCloseable {
     /// In each life of a node.
     private void startEngine(Cluster.Node node) {
         engines.start(node);
-        if (open) {
+        if (open && Cluster.NODES.contains(node.id())) {
             startWorkers(node);
         }
     }

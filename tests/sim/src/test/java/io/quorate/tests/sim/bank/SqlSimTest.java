@@ -1,14 +1,19 @@
 package io.quorate.tests.sim.bank;
 
 import io.quorate.tests.sim.SeedRunner;
+import io.quorate.tests.sim.slices.SliceChanges;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class SqlSimTest {
     @Test
     void moneyIsNeitherMadeNorLostInSqlUnderFaults() {
+        AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
         new SeedRunner("SqlSimTest#moneyIsNeitherMadeNorLostInSqlUnderFaults", 2, 200)
-                .run(SqlRun::run);
+                .run(seed ->
+                        slices.accumulateAndGet(SqlRun.run(seed).slices(), SliceChanges::plus));
+        slices.get().judge(SliceChanges.FAULT_RUNS_MIN);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.region.SplitConfig;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
@@ -19,20 +20,32 @@ import io.quorate.tests.sim.LeaderMover;
 import io.quorate.tests.sim.Statements;
 import io.quorate.tests.sim.Worker;
 import io.quorate.tests.sim.Workers;
+import io.quorate.tests.sim.slices.MovingSlices;
+import io.quorate.tests.sim.slices.PrefixGroup;
+import io.quorate.tests.sim.slices.SliceChanges;
 import io.quorate.txn.api.Isolation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// List appends at SERIALIZABLE and at REPEATABLE READ, and foreign key locks, under faults drawn from the seed.
-/// Meanwhile regions split and leaders move; in one run of four a node joins and is given replicas.
+/// Meanwhile regions split and leaders move; in one run of four a node joins and is given replicas. In one run of six the keys
+/// are a co-location group with [moving slices][MovingSlices] instead.
 final class IsolationRun {
     private static final Duration FAULTS_LAST = Duration.ofSeconds(3);
     private static final NodeId SPARE = new NodeId(4);
     private static final int SPLITS_MAX = 6;
     private static final long THINK_NANOS_MAX = 120_000_000L;
 
+    private static final PlacementRules GROUP =
+            PrefixGroup.rules(
+                    Isolation.SERIALIZABLE + "/",
+                    Isolation.REPEATABLE_READ + "/",
+                    "parent/",
+                    "child/");
+
     private final SimWorld world;
+    private final boolean hasSlices;
     private final FaultPlan plan;
     private final Cluster cluster;
     private final Workers workers;
@@ -46,7 +59,8 @@ final class IsolationRun {
     /// @param committed at SERIALIZABLE
     /// @param hasWriteSkew at REPEATABLE READ
     /// @param movedReplicas whether the node that joined got some
-    record Outcome(long committed, boolean hasWriteSkew, boolean movedReplicas) {}
+    record Outcome(
+            long committed, boolean hasWriteSkew, boolean movedReplicas, SliceChanges slices) {}
 
     static Outcome run(long seed) {
         try (SimWorld world = new SimWorld(seed)) {
@@ -57,29 +71,40 @@ final class IsolationRun {
 
     private IsolationRun(SimWorld world) {
         this.world = world;
+        hasSlices = MovingSlices.isChosen(world.seed(), 6);
         FaultPlan drawn = FaultPlan.drawn(world.random("run"), FAULTS_LAST);
         plan =
-                new FaultPlan(
-                        drawn.kinds(),
-                        FAULTS_LAST,
-                        drawn.gapMax().dividedBy(3),
-                        drawn.lastsMax().dividedBy(3));
+                hasSlices
+                        ? MovingSlices.faults(world.random("slice faults"))
+                        : new FaultPlan(
+                                drawn.kinds(),
+                                FAULTS_LAST,
+                                drawn.gapMax().dividedBy(3),
+                                drawn.lastsMax().dividedBy(3));
         workers = new Workers(world, plan);
         Cluster.Layout layout =
                 new Cluster.Layout(
                         PlacementConfig.STANDARD.withMillis(300, 600_000), 1, SplitConfig.STANDARD);
-        cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::startWorkers);
+        cluster =
+                hasSlices
+                        ? MovingSlices.cluster(world, this::startWorkers)
+                        : new Cluster(world, Cluster.Switches.NONE, layout, this::startWorkers);
     }
 
     private Outcome run() {
         assertThat(world.runUntil(cluster::isOpen, Duration.ofSeconds(30)))
                 .as("the nodes open")
                 .isTrue();
-        if (world.random("join").nextInt(4) == 0) {
-            cluster.addSpare(SPARE);
-            world.run(world.env(), () -> new Administrator(world, cluster).join(SPARE));
+        SliceChanges slices = SliceChanges.NONE;
+        if (hasSlices) {
+            slices = new MovingSlices(world, cluster).workThroughFaults(workers);
+        } else {
+            if (world.random("join").nextInt(4) == 0) {
+                cluster.addSpare(SPARE);
+                world.run(world.env(), () -> new Administrator(world, cluster).join(SPARE));
+            }
+            workers.workThroughFaults();
         }
-        workers.workThroughFaults();
         assertThat(serializable.anomalies()).as("at SERIALIZABLE").isEmpty();
         List<Anomaly> allowed = repeatable.anomalies();
         assertThat(allowed)
@@ -96,12 +121,15 @@ final class IsolationRun {
                                                                 "quorate_raftstore_voting_replicas_count",
                                                                 0L)
                                                 > 0);
-        return new Outcome(serializable.committed(), !allowed.isEmpty(), moved);
+        return new Outcome(serializable.committed(), !allowed.isEmpty(), moved, slices);
     }
 
     /// In each life of a node.
     private void startWorkers(Cluster.Node node) {
-        if (node.id().equals(SPARE)) {
+        if (hasSlices) {
+            node.raft().regionPlacement().follow(() -> GROUP);
+        }
+        if (!Cluster.NODES.contains(node.id())) {
             return;
         }
         List<Worker> started = new ArrayList<>();
@@ -123,19 +151,24 @@ final class IsolationRun {
                         "children " + lives,
                         THINK_NANOS_MAX,
                         new ForeignKeyClient(node, world.random("children " + lives))::operate));
+        if (!hasSlices) {
+            started.add(reshaper(node));
+        }
+        workers.started(node.id(), started);
+    }
+
+    private Worker reshaper(Cluster.Node node) {
         SimRandom choice = world.random("reshaping " + lives);
         LeaderMover mover = new LeaderMover(node, choice);
-        started.add(
-                new Worker(
-                        world,
-                        node.env(),
-                        "reshaping " + lives,
-                        8 * THINK_NANOS_MAX,
-                        () ->
-                                splits < SPLITS_MAX && choice.chance(0.7)
-                                        ? split(node, choice)
-                                        : mover.move()));
-        workers.started(node.id(), started);
+        return new Worker(
+                world,
+                node.env(),
+                "reshaping " + lives,
+                8 * THINK_NANOS_MAX,
+                () ->
+                        splits < SPLITS_MAX && choice.chance(0.7)
+                                ? split(node, choice)
+                                : mover.move());
     }
 
     private boolean split(Cluster.Node node, SimRandom choice) {

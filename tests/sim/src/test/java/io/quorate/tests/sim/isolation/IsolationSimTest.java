@@ -3,6 +3,8 @@ package io.quorate.tests.sim.isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.tests.sim.SeedRunner;
+import io.quorate.tests.sim.slices.SliceChanges;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
@@ -13,6 +15,7 @@ class IsolationSimTest {
         LongAdder committed = new LongAdder();
         LongAdder skewed = new LongAdder();
         LongAdder moved = new LongAdder();
+        AtomicReference<SliceChanges> slices = new AtomicReference<>(SliceChanges.NONE);
         new SeedRunner("IsolationSimTest", Boolean.getBoolean("quorate.full") ? 1_000 : 12)
                 .run(seed -> {
                     IsolationRun.Outcome outcome = IsolationRun.run(seed);
@@ -20,7 +23,9 @@ class IsolationSimTest {
                     committed.add(outcome.committed());
                     skewed.add(outcome.hasWriteSkew() ? 1 : 0);
                     moved.add(outcome.movedReplicas() ? 1 : 0);
+                    slices.accumulateAndGet(outcome.slices(), SliceChanges::plus);
                 });
+        slices.get().judge(SliceChanges.FAULT_RUNS_MIN);
         System.out.printf(
                 "%s runs: %s serializable commits and no anomaly; write skew at REPEATABLE READ in %s runs; replicas moved in %s%n",
                 runs, committed, skewed, moved);

@@ -21,6 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,22 @@ public final class SimulatedDatabase implements Interleaving.Database, AutoClose
                         ? Cluster.withoutCollector(world, SplitConfig.STANDARD, this::started)
                         : new Cluster(world, this::started);
         awaitOpen();
+    }
+
+    /// @param clusters starts a cluster that calls back in each life of a node
+    public SimulatedDatabase(
+            long seed, BiFunction<SimWorld, Consumer<Cluster.Node>, Cluster> clusters) {
+        world = new SimWorld(seed);
+        cluster = clusters.apply(world, this::started);
+        awaitOpen();
+    }
+
+    public SimWorld world() {
+        return world;
+    }
+
+    public Cluster cluster() {
+        return cluster;
     }
 
     /// Makes the nodes always decline a shortcut.

@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Administrator;
@@ -29,7 +30,11 @@ abstract class SqlOnNodes {
     final Cluster cluster;
 
     SqlOnNodes(SplitConfig split) {
-        cluster = new Cluster(world, Cluster.Switches.NONE, split, engines::start);
+        this(new Cluster.Layout(PlacementConfig.STANDARD, 1, split));
+    }
+
+    SqlOnNodes(Cluster.Layout layout) {
+        cluster = new Cluster(world, Cluster.Switches.NONE, layout, engines::start);
     }
 
     @BeforeEach

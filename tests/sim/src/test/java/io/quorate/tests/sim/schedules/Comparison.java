@@ -3,6 +3,8 @@ package io.quorate.tests.sim.schedules;
 import io.quorate.common.env.Shortcut;
 import io.quorate.tests.sim.locks.SimulatedDatabase;
 import io.quorate.tests.sim.schedules.History.Event;
+import io.quorate.tests.sim.slices.MovingSlices;
+import io.quorate.tests.sim.slices.SliceChanges;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class Comparison implements AutoCloseable {
     private final Runner postgres;
     private final long clusterSeed;
+    private final boolean hasSlices;
     private Schema schema;
     private Oracle oracle;
     private @Nullable SimulatedDatabase cluster;
     private @Nullable Runner quorate;
+    private @Nullable SlicedCluster sliced;
 
     /// @param reason why the schedule passes or fails
     /// @param script of a failure: what each database did
@@ -23,7 +27,8 @@ final class Comparison implements AutoCloseable {
 
     Comparison(Runner postgres, Schema schema, long clusterSeed) {
         this.postgres = postgres;
-        this.schema = schema;
+        hasSlices = MovingSlices.isChosen(clusterSeed, 4);
+        this.schema = hasSlices ? SlicedCluster.grouped(schema) : schema;
         this.clusterSeed = clusterSeed;
         oracle = new Oracle(postgres);
     }
@@ -44,6 +49,9 @@ final class Comparison implements AutoCloseable {
         String check;
         try {
             Runner runner = open();
+            if (sliced != null) {
+                sliced.betweenSchedules();
+            }
             ours = runner.run(schedule);
             check = runner.checkTables();
         } catch (AssertionError broken) {
@@ -84,6 +92,11 @@ final class Comparison implements AutoCloseable {
                         + oracle.run(schedule).script());
     }
 
+    /// In the present cluster.
+    SliceChanges sliceChanges() {
+        return sliced == null ? SliceChanges.NONE : sliced.changes();
+    }
+
     /// Removes steps and settings for as long as the schedule fails for the same reason.
     ///
     /// @param withSchema also removes definitions, each of which costs a new cluster
@@ -121,7 +134,11 @@ final class Comparison implements AutoCloseable {
         if (quorate == null) {
             postgres.install(schema);
             oracle = new Oracle(postgres);
-            cluster = new SimulatedDatabase(clusterSeed);
+            cluster =
+                    hasSlices
+                            ? new SimulatedDatabase(clusterSeed, MovingSlices::cluster)
+                            : new SimulatedDatabase(clusterSeed);
+            sliced = hasSlices ? new SlicedCluster(cluster) : null;
             if (clusterSeed % 2 == 1) {
                 cluster.decline(Shortcut.LOCAL_BUILD);
             }
@@ -139,5 +156,6 @@ final class Comparison implements AutoCloseable {
         }
         cluster = null;
         quorate = null;
+        sliced = null;
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.quorate.sql.compare.PostgresServer;
 import io.quorate.tests.sim.locks.PostgresDatabase;
+import io.quorate.tests.sim.slices.SliceChanges;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ class SchedulesTest {
     private final Map<String, Integer> counts = new TreeMap<>();
     private final List<Long> failedSeeds = new ArrayList<>();
     private int withWaits;
+    private SliceChanges slices = SliceChanges.NONE;
 
     @Test
     void outcomesAreThoseOfPostgres() throws IOException, InterruptedException {
@@ -49,6 +51,7 @@ class SchedulesTest {
         assertThat(total).as("schedules run").isPositive();
         System.out.printf("%d schedules, %d with waits: %s%n", total, withWaits, counts);
         assertThat(failedSeeds).as("failed seeds").isEmpty();
+        slices.judge(first == 0 && count >= 4 * SEEDS_PER_SCHEMA ? 1 : SliceChanges.FAULT_RUNS_MIN);
     }
 
     private void runOnOneSchema(Runner postgres, long first, long end) {
@@ -79,6 +82,7 @@ class SchedulesTest {
                     failedSeeds.add(seed);
                 }
             }
+            slices = slices.plus(comparison.sliceChanges());
         }
     }
 }

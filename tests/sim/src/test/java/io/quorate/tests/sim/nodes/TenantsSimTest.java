@@ -1,0 +1,100 @@
+package io.quorate.tests.sim.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.region.SplitConfig;
+import io.quorate.sim.SimRandom;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.SqlConversation;
+import io.quorate.tests.sim.Statements;
+import io.quorate.tests.sim.slices.GroupLayout;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/// A multi-tenant database as its load comes and goes, without placement by hand.
+class TenantsSimTest extends SqlOnNodes {
+    private static final int TENANTS = 12;
+    private static final long THINK_NANOS = 40_000_000L;
+
+    private boolean isLoaded = true;
+    private int orders;
+    private int committed;
+
+    TenantsSimTest() {
+        super(
+                new Cluster.Layout(
+                        PlacementConfig.STANDARD.withMillis(50, 600_000),
+                        1,
+                        new SplitConfig(1 << 20, 400, 500_000_000L, 1_000_000_000L)));
+    }
+
+    @Test
+    void oneRegionIsSpreadInWholeTenantsUnderLoadAndComesBack() {
+        if (Boolean.getBoolean("quorate.full")) {
+            join(new NodeId(4));
+        }
+        run(
+                1,
+                "CREATE TABLE tenants (id int PRIMARY KEY, orders int)",
+                "CREATE TABLE orders (tenant int REFERENCES tenants, id int, total int,"
+                        + " PRIMARY KEY (tenant, id))",
+                "CREATE INDEX ON orders (tenant, total)",
+                "INSERT INTO tenants SELECT generate_series(1, " + TENANTS + "), 0");
+        Cluster.Node gateway = cluster.node(new NodeId(2));
+        gateway.env().tasks().start("orders", () -> order(gateway));
+        world.runFor(Duration.ofSeconds(2));
+        GroupLayout small = Check.present(GroupLayout.of(cluster), "every key has a leader");
+        assertThat(small.regionCount()).as("while the node has capacity").isEqualTo(1);
+
+        Set<NodeId> busy = small.leaders();
+        busy.forEach(node -> world.machine(node).processor().occupy(1));
+        awaitLayout(
+                "whole tenants are spread",
+                layout ->
+                        layout.leaders().size() > 1
+                                && !layout.cuts().isEmpty()
+                                && layout.isTogether());
+
+        isLoaded = false;
+        busy.forEach(node -> world.machine(node).processor().occupy(0));
+        awaitLayout("one region is left", layout -> layout.regionCount() == 1);
+        assertThat(committed).isPositive();
+        assertThat(sql(3, "SELECT sum(orders), (SELECT count(*) FROM orders) FROM tenants"))
+                .isEqualTo(committed + " " + committed);
+    }
+
+    private void awaitLayout(String what, Predicate<GroupLayout> condition) {
+        await(
+                what,
+                () -> {
+                    GroupLayout layout = GroupLayout.of(cluster);
+                    return layout != null && condition.test(layout);
+                });
+    }
+
+    private void order(Cluster.Node node) {
+        SqlConversation session = engines.converse(node);
+        SimRandom random = world.random("orders");
+        while (isLoaded) {
+            int tenant = 1 + random.nextInt(TENANTS);
+            try {
+                session.execute("BEGIN");
+                session.execute("UPDATE tenants SET orders = orders + 1 WHERE id = " + tenant);
+                session.execute(
+                        "INSERT INTO orders VALUES (%d, %d, 1)".formatted(tenant, orders++));
+                session.execute("COMMIT");
+                committed++;
+            } catch (QuorateException error) {
+                Statements.checkAborted(error);
+                session.rollback();
+            }
+            node.env().tasks().sleepNanos(THINK_NANOS);
+        }
+    }
+}
