@@ -377,6 +377,11 @@ final class PercolatorTransaction implements InternalTransaction {
     }
 
     @Override
+    public boolean prefetchLocked(ByteSlice key, RowLock mode) {
+        return locking.prefetchLocked(key, mode);
+    }
+
+    @Override
     public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys) {
         return reads.getAll(keys, ValueBudget.unlimited());
     }

@@ -94,6 +94,13 @@ final class RowLocking {
 
     BitSet lockInOrder(List<ByteSlice> keys, RowLock mode) {
         BitSet present = new BitSet();
+        if (keys.size() == 1
+                && snapshots.showsNewestRow(keys.getFirst())
+                && locks.holds(keys.getFirst(), mode)) {
+            // See prefetchLocked.
+            present.set(0);
+            return present;
+        }
         int position = 0;
         for (List<ByteSlice> run : isPessimistic() ? locks.ascendingRuns(keys) : List.of(keys)) {
             for (LockedRow row : lock(run, mode, WaitPolicy.WAIT, true)) {
@@ -211,13 +218,7 @@ final class RowLocking {
             }
             return value;
         }
-        HeldLock before = locks.held(key);
-        boolean inOneStep =
-                options.isolation() == Isolation.READ_COMMITTED
-                        && buffer.get(key) == null
-                        && (before == null || snapshots.timestampIfChosen() == null)
-                        && services.env().allows(Shortcut.LOCK_NEWEST);
-        if (!inOneStep) {
+        if (!locksInOneStep(key)) {
             ByteSlice seen = reads.get(key);
             if (seen != null) {
                 return covers(key, mode)
@@ -231,6 +232,28 @@ final class RowLocking {
             }
             return null;
         }
+        return takeNewest(key, mode);
+    }
+
+    /// See [io.quorate.txn.internal.InternalTransaction#prefetchLocked].
+    boolean prefetchLocked(ByteSlice key, RowLock mode) {
+        lifetime.checkWritable();
+        if (!isPessimistic() || !locksInOneStep(key)) {
+            return false;
+        }
+        snapshots.showNewest(key, takeNewest(key, mode));
+        return true;
+    }
+
+    private boolean locksInOneStep(ByteSlice key) {
+        return options.isolation() == Isolation.READ_COMMITTED
+                && buffer.get(key) == null
+                && (locks.held(key) == null || snapshots.timestampIfChosen() == null)
+                && services.env().allows(Shortcut.LOCK_NEWEST);
+    }
+
+    private @Nullable ByteSlice takeNewest(ByteSlice key, RowLock mode) {
+        HeldLock before = locks.held(key);
         // The lock is raised to the version that it finds. No commit appears below it afterwards,
         // so it must not be older than the statement's table locks.
         Timestamp read = snapshots.timestampIfChosen();

@@ -285,9 +285,21 @@ final class Snapshots {
             return false;
         }
         countKeyRead();
-        view = new StatementView.Newest(key, newest.getFirst());
-        markAheadOfOracle();
+        showNewest(key, newest.getFirst());
         return true;
+    }
+
+    /// Makes a key's newest version, which has just been fetched, all that the statement sees.
+    void showNewest(ByteSlice key, @Nullable ByteSlice value) {
+        view = new StatementView.Newest(key, value);
+        markAheadOfOracle();
+    }
+
+    /// Whether the view is the newest version of this key, and that is a row.
+    boolean showsNewestRow(ByteSlice key) {
+        return view instanceof StatementView.Newest newest
+                && newest.key().equals(key)
+                && newest.value() != null;
     }
 
     /// Records that the transaction read, locked or depends on a version that may be newer than every timestamp it drew.

@@ -41,6 +41,13 @@ public interface InternalTransaction extends Transaction {
     @Override
     boolean prefetchNewest(ByteSlice key);
 
+    /// As [#prefetchNewest], and locks the row if there is one, in the same request.
+    ///
+    /// @param mode one that keeps the value from changing
+    default boolean prefetchLocked(ByteSlice key, RowLock mode) {
+        return false;
+    }
+
     @Override
     @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> keys, long bytesMax);
 

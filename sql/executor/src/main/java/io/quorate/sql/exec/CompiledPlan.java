@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.catalog.Schema;
@@ -25,6 +26,7 @@ public final class CompiledPlan {
     private final PhysicalPlan physical;
     private final Evaluators evaluators;
     private final PlanNode.@Nullable IndexScan pointScan;
+    private final @Nullable RowLock pointLock;
     private final RequiredPrivileges privileges;
     private final SchemaReads reads;
     private final Contention contention = new Contention();
@@ -56,7 +58,9 @@ public final class CompiledPlan {
         if (triggers.exist() && physical.kind() != PhysicalPlan.Kind.INSERT) {
             contention.lockFirstRuns();
         }
-        this.pointScan = PointQuery.scanOf(physical);
+        PointQuery.PointLock lock = PointQuery.lockOf(physical);
+        this.pointScan = lock == null ? PointQuery.scanOf(physical) : lock.scan();
+        this.pointLock = lock == null ? null : lock.mode();
         this.evaluators = PlanCompiler.compile(List.of(physical.root()));
     }
 
@@ -90,9 +94,14 @@ public final class CompiledPlan {
         return reads.holdIn(schema) && privileges.policies().holdFor(role, schema);
     }
 
-    /// Whether its runs may have an [only key][Execution#onlyKey].
+    /// Whether it locks nothing, and its runs may have an [only key][Execution#onlyKey].
     public boolean isPointQuery() {
-        return pointScan != null;
+        return pointScan != null && pointLock == null;
+    }
+
+    /// The mode of a query that does nothing but lock and return the row of its [only key][Execution#onlyKey]; otherwise null.
+    public @Nullable RowLock pointLock() {
+        return pointLock;
     }
 
     /// Whether a function that it calls may write.

@@ -273,7 +273,7 @@ public final class Forwarder implements TransactionListener {
         if (plan.isPointQuery()) {
             hasTimestamp = starter.mayReadNewest() ? leases.wasConfirmedLately() : hasTimestamp;
         } else if (standsAlone
-                || !plan.forwardability().isSingleRequest()
+                || !(plan.forwardability().isSingleRequest() || plan.pointLock() != null)
                 || active.isolation() != Isolation.READ_COMMITTED
                 || active.lockMode() != LockMode.PESSIMISTIC) {
             return false;

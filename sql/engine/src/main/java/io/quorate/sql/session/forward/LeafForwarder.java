@@ -108,7 +108,7 @@ final class LeafForwarder {
                 return List.of();
             }
             sequences.continueFrom(reply.sequences(), schema);
-            if (first.isPointQuery() && !first.physical().writes() && starter.mayReadNewest()) {
+            if (first.isPointQuery() && starter.mayReadNewest()) {
                 leases.confirmWith(reply.timestamp(), askedNanos);
             }
             List<ForwardedResult> results = new ArrayList<>(reply.results().size());

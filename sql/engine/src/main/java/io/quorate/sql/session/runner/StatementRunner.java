@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.access.ErrorDetails;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
@@ -118,7 +119,9 @@ public final class StatementRunner {
             starter.beginStaleIfAllowed(schema);
         }
         StatementResult query = null;
-        if (!inParts && plan.isPointQuery() && !physical.writes() && statement.meter() == null) {
+        if (!inParts
+                && (plan.isPointQuery() || (plan.pointLock() != null && !standsAlone))
+                && statement.meter() == null) {
             query = openPointQuery(statement);
         }
         if (query == null
@@ -165,7 +168,7 @@ public final class StatementRunner {
     }
 
     /// Begins a query of one row on that row's newest version, which spares the call of the oracle. Null if it needs a
-    /// snapshot after all; nothing but its key is evaluated by then.
+    /// snapshot after all; nothing but its key is evaluated by then, and its row may be locked.
     private @Nullable StatementResult openPointQuery(RowStatement statement) {
         if (!starter.mayReadNewest() || !allows(Shortcut.POINT_READ)) {
             return null;
@@ -173,7 +176,8 @@ public final class StatementRunner {
         Schema schema = admission.lockTables(statement);
         CompiledPlan plan = statement.planFor(schema);
         Catalog admitted = guard.admitWithoutSnapshot(schema);
-        if (admitted == null || !plan.isPointQuery()) {
+        RowLock lock = plan.pointLock();
+        if (admitted == null || (lock == null && !plan.isPointQuery())) {
             return null;
         }
         InternalTransaction transaction = starter.forStatement(schema);
@@ -185,7 +189,9 @@ public final class StatementRunner {
             ByteSlice key = query.execution().onlyKey();
             isRead =
                     key != null
-                            && transaction.prefetchNewest(key)
+                            && (lock == null
+                                    ? transaction.prefetchNewest(key)
+                                    : transaction.prefetchLocked(key, lock))
                             && guard.isStillCurrent(admitted, plan);
             return isRead ? query : null;
         } finally {

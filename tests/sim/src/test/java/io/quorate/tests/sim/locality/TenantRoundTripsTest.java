@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.tests.sim.SqlConversation.Bound;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Holds one tenant's operations on six nodes to the budgets of "Another node" in `docs/round-trips.md`.
 ///
@@ -180,6 +182,46 @@ class TenantRoundTripsTest {
         }
         assertThat(waited.get(1)).isGreaterThan(4);
         assertThat(waited.subList(3, 6)).containsOnly(3L);
+    }
+
+    /// The start of the transaction takes a timestamp, and nothing else does.
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE", "NO KEY UPDATE", "SHARE"})
+    void aLockOfOneKeyIsOneRequest(String strength) {
+        String lock =
+                "SELECT stock + 1 FROM products WHERE tenant = $1 AND id = %d FOR "
+                        + strength
+                        + "; ";
+        String one = "BEGIN; " + lock.formatted(1);
+        // The last row is missing.
+        String four = one + lock.formatted(2) + lock.formatted(1) + lock.formatted(99);
+        long first = cheapest(4, one + "ROLLBACK", 5, 0);
+        long forwarded = shop.counter(4, FORWARDED);
+        assertThat(cheapest(4, four + "ROLLBACK", 5, 0) - first).isEqualTo(3);
+        assertThat(shop.counter(4, FORWARDED)).isEqualTo(forwarded);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1 | 0 | FOR UPDATE
+                    1 | 0 | FOR SHARE
+                    1 | 0 | FOR UPDATE NOWAIT
+                    0 | 1 | AND country < 0 FOR UPDATE
+                    0 | 1 | LIMIT 0 FOR UPDATE
+                    1 | 1 | FOR KEY SHARE
+                    """)
+    void aQueryOfOneKeyLocksOnlyWhatItReturns(int returned, int free, String rest) {
+        String query = "SELECT email FROM customers WHERE tenant = 5 AND id = 12 ";
+        String email = "'e" + ++runs + "'";
+        shop.ask(4, "BEGIN");
+        shop.ask(4, query);
+        shop.ask(2, "UPDATE customers SET email = " + email + " WHERE tenant = 5 AND id = 12");
+        assertThat(shop.ask(4, query + rest)).isEqualTo(Collections.nCopies(returned, "e" + runs));
+        assertThat(shop.ask(2, query + "FOR NO KEY UPDATE SKIP LOCKED")).hasSize(free);
+        shop.ask(4, "COMMIT");
     }
 
     /// A forwarded statement would take more CPU time, and save no round trip.
