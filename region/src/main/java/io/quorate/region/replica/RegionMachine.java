@@ -53,6 +53,9 @@ final class RegionMachine implements BatchingMachine {
     /// A batch ends after the entry that brings it to this size. A short write may move a value of several kilobytes.
     private static final int BATCH_WRITES_MAX = 2_048;
 
+    /// The entries of several regions share a batch up to this size.
+    private static final int SHARED_BYTES_MAX = 512 << 10;
+
     private final VersionEngine engine;
     private final StoreRanges ranges;
     private final MergedReplicas merged;
@@ -497,6 +500,7 @@ final class RegionMachine implements BatchingMachine {
         List<List<Object>> results = new ArrayList<>(parts.size());
         List<Writes> together = new ArrayList<>(parts.size());
         int writes = 0;
+        long bytes = 0;
         for (Part part : parts) {
             RegionMachine machine = (RegionMachine) part.machine();
             List<@Nullable RegionEntry> decoded = decode(part.entries());
@@ -505,14 +509,20 @@ final class RegionMachine implements BatchingMachine {
                 results.add(machine.apply(part.entries(), decoded));
                 continue;
             }
-            if (writes + count > BATCH_WRITES_MAX) {
+            long partBytes = 0;
+            for (CommittedEntry entry : part.entries()) {
+                partBytes += entry.data().length();
+            }
+            if (writes + count > BATCH_WRITES_MAX || bytes + partBytes > SHARED_BYTES_MAX) {
                 applyTogether(together);
                 together.clear();
                 writes = 0;
+                bytes = 0;
             }
             results.add(new ArrayList<>(decoded.size()));
             together.add(new Writes(machine, part.entries(), decoded, results.getLast()));
             writes += count;
+            bytes += partBytes;
         }
         applyTogether(together);
         return results;
