@@ -47,6 +47,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +132,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         if (Cancellation.isWanted()) {
             return new SendResult.Unavailable("it was cancelled");
         }
-        return new Sending(key, timeoutNanos, request).run();
+        return new Sending(key, timeoutNanos, request, () -> false).run();
     }
 
     @Override
@@ -322,7 +323,11 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         }
 
         boolean runAlone() {
-            return run(() -> call(task.key(), timeoutNanos, task::call));
+            return run(sending()::run);
+        }
+
+        Sending sending() {
+            return new Sending(task.key(), timeoutNanos, task::call, task::isGivenUp);
         }
 
         boolean run(Supplier<SendResult> first) {
@@ -360,15 +365,16 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         }
 
         boolean run(String name, int width, long timeoutNanos) {
-            if (members.size() == 1 || Cancellation.isWanted()) {
+            if (members.size() == 1
+                    || Cancellation.isWanted()
+                    || members.stream().anyMatch(member -> member.task.isGivenUp())) {
                 members.forEach(Member::runAlone);
                 return true;
             }
             List<Sending> sendings = new ArrayList<>(members.size());
             List<RegionCall> calls = new ArrayList<>(members.size());
             for (int i = 0; i < members.size(); i++) {
-                RegionTask<T> task = members.get(i).task;
-                sendings.add(new Sending(task.key(), timeoutNanos, task::call));
+                sendings.add(members.get(i).sending());
                 calls.add(sendings.getLast().callFor(routes.get(i)));
             }
             CallResult<List<RegionReply>> all = send(calls, timeoutNanos);
@@ -423,6 +429,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
     private final class Sending {
         private final ByteSlice key;
         private final Function<RegionHeader, RegionCall> request;
+        private final BooleanSupplier isGivenUp;
         private final Retries retries;
 
         /// A try may have done what it asked, and nobody told.
@@ -436,8 +443,13 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
 
         private String why = "no node knows the region";
 
-        Sending(ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionCall> request) {
+        Sending(
+                ByteSlice key,
+                long timeoutNanos,
+                Function<RegionHeader, RegionCall> request,
+                BooleanSupplier isGivenUp) {
             this.key = key;
+            this.isGivenUp = isGivenUp;
             this.request = request;
             retries = new Retries(env, timeoutNanos);
         }
@@ -446,8 +458,10 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
             return runFrom(tryAgain());
         }
 
-        /// Goes on after a first try that was part of a [Batch].
+        /// Goes on after a first try that was part of a [Batch]. The timeout starts again: the task may have waited for a
+        /// thread for as long as others waited for locks.
         SendResult resume(RegionLocation route, NodeId target, CallResult<RegionReply> result) {
+            retries.restart();
             return runFrom(judge(route, target, result));
         }
 
@@ -460,15 +474,20 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
                     case Next.TryAtOnce _ when retries.leftNanos() > 0 -> {}
                     case Next.TryLater _ when retries.pause() -> helpless.clear();
                     case Next.TryAtOnce _, Next.TryLater _ -> {
-                        return mayHaveRun
-                                ? new SendResult.Unknown(why)
-                                : new SendResult.Unavailable(why);
+                        return unanswered();
                     }
                 }
             }
         }
 
+        private SendResult unanswered() {
+            return mayHaveRun ? new SendResult.Unknown(why) : new SendResult.Unavailable(why);
+        }
+
         private Next tryAgain() {
+            if (isGivenUp.getAsBoolean()) {
+                return new Next.End(unanswered());
+            }
             RegionLocation route = finder.find(key, retries.leftNanos());
             if (route == null) {
                 return new Next.TryLater();

@@ -28,7 +28,12 @@ public interface RegionCaller {
             List<? extends RegionTask<T>> tasks) {
         List<Supplier<T>> work = new ArrayList<>(tasks.size());
         for (RegionTask<T> task : tasks) {
-            work.add(() -> task.run(() -> call(task.key(), timeoutNanos, task::call)));
+            Supplier<SendResult> first =
+                    () ->
+                            task.isGivenUp()
+                                    ? new SendResult.Unavailable("it was given up")
+                                    : call(task.key(), timeoutNanos, task::call);
+            work.add(() -> task.run(first));
         }
         return Parallel.all(env, name, width, work);
     }

@@ -23,6 +23,11 @@ public interface RegionTask<T> {
     ///     run already
     T run(Supplier<SendResult> first);
 
+    /// Whether the caller has lost interest. The first call is then not sent, or not tried again, as if its time were up.
+    default boolean isGivenUp() {
+        return false;
+    }
+
     /// Whether [#run] returns without waiting after this answer, and so needs no thread of its own.
     default boolean endsWith(RegionReply.Answer answer) {
         return answer.error() == null;

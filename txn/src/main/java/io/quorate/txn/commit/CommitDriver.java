@@ -368,6 +368,11 @@ final class CommitDriver {
         }
 
         @Override
+        public boolean isGivenUp() {
+            return prewriter.isGivenUp();
+        }
+
+        @Override
         public PrewriteResult run(Supplier<SendResult> first) {
             PrewriteResult result = noted(prewriter.prewrite(mutations, false, protocol, first));
             for (int i = 1;
@@ -375,7 +380,8 @@ final class CommitDriver {
                     i++) {
                 result = noted(prewriter.prewrite(mutations, false, protocol));
             }
-            if (result instanceof PrewriteResult.Refused) {
+            if (result instanceof PrewriteResult.Refused
+                    || result instanceof PrewriteResult.Unanswered) {
                 prewriter.giveUp();
             }
             return result;

@@ -16,6 +16,6 @@ sealed interface PrewriteResult {
     /// It may have run, or may yet run.
     record Unanswered(String why) implements PrewriteResult {}
 
-    /// Not tried to the end, since another region refused.
+    /// Not tried to the end, since another region refused or stayed silent.
     record GivenUp() implements PrewriteResult {}
 }

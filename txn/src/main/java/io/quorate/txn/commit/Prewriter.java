@@ -163,6 +163,7 @@ final class Prewriter {
             case SendResult.Answered(Answer answer) ->
                     judge(RegionCalls.as(RegionReply.Prewritten.class, answer), mutations, waiting);
             case SendResult.Regroup() -> new PrewriteResult.Regroup();
+            case SendResult.Unavailable _ when givenUp -> new PrewriteResult.GivenUp();
             case SendResult.Unavailable(String why) ->
                     new PrewriteResult.Refused(new AbortReason.Unreachable(why));
             case SendResult.Unknown(String why) -> new PrewriteResult.Unanswered(why);

@@ -11,12 +11,17 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.ProposeResult;
+import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimRandom;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.protocol.OneLeader.Written;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +29,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commits over several regions that one node leads: what they cost, and that each region still answers for itself.
 class NodeCommitTest {
@@ -189,6 +196,109 @@ class NodeCommitTest {
                 assertThat(cluster.read("row")).containsOnly("2");
             });
         }
+    }
+
+    /// Sixteen regions wait for locks and take all threads, so the last one is asked again only after the timeout of a call.
+    @Test
+    void aRegionThatWaitsForAThreadKeepsItsTimeout() {
+        int regions = 17;
+        try (OneLeader cluster = new OneLeader(8, 1, 1, true, regions)) {
+            RegionCluster.Node leader = cluster.stores.node(LEADER);
+            cluster.world.run(
+                    leader.env(), () -> cluster.moveLeader(leader.router(), regions - 1, FOLLOWER));
+            cluster.run(() -> {
+                List<ByteSlice> keys =
+                        IntStream.range(0, regions - 1).mapToObj(at -> key(at, "warm")).toList();
+                Transaction holder =
+                        cluster.begin(
+                                ProtocolWorld.SNAPSHOT,
+                                transaction -> transaction.lock(keys, WaitPolicy.WAIT));
+                Promise<Boolean> committed =
+                        start(cluster, () -> cluster.put(regions, "warm", "1"));
+                cluster.env.tasks().sleepNanos(RegionCalls.TIMEOUT_NANOS * 11 / 10);
+                assertThat(committed.isDone()).isFalse();
+                holder.rollback();
+                assertThat(committed.await()).isTrue();
+                assertThat(cluster.read("warm")).containsOnly("1");
+            });
+        }
+    }
+
+    /// The regions take three turns on the threads. The first failure decides, after two timeouts; asking for the outcome takes a third.
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void aCommitWithoutAMajorityDoesNotWaitForEachRegion(int clusterVersion) {
+        int regions = 40;
+        try (OneLeader cluster = new OneLeader(9, 1, 1, true, regions)) {
+            cluster.clusterVersion = clusterVersion;
+            cluster.stores.losePower(LEADER);
+            cluster.stores.losePower(FOLLOWER);
+            cluster.world.runFor(Duration.ofSeconds(1));
+            for (String row : List.of("knownLeaders", "unknownLeaders")) {
+                long began = cluster.world.nowNanos();
+                cluster.run(() ->
+                        assertThatThrownBy(() -> cluster.put(regions, row, "1"))
+                                .isInstanceOf(QuorateException.class));
+                assertThat(cluster.world.nowNanos() - began)
+                        .isLessThan(RegionCalls.TIMEOUT_NANOS * 7 / 2);
+            }
+        }
+    }
+
+    @Test
+    void aRegionWithoutAMajorityDoesNotCostTheRepliesOfTheOthers() {
+        try (OneLeader cluster = new OneLeader(10, 2, 2, true)) {
+            RegionCluster.Node leader = cluster.stores.node(LEADER);
+            RegionId stuck =
+                    cluster.world.call(cluster.env, () -> cluster.router.regionOf(key(0, "")).id());
+            MemberChange toTwo = MemberChange.remove(RegionCluster.NODES.getLast());
+            assertThat(
+                            cluster.world.call(
+                                    leader.env(), () -> leader.store().changeMembers(stuck, toTwo)))
+                    .isInstanceOf(ProposeResult.Applied.class);
+            cluster.stores.losePower(FOLLOWER);
+            cluster.askedAlone.clear();
+            cluster.calls.clear();
+            Promise<Boolean> committed = start(cluster, () -> cluster.put(REGIONS, "row", "1"));
+            cluster.world.runFor(Duration.ofSeconds(3));
+            assertThat(committed.isDone()).isFalse();
+            assertThat(cluster.calls).containsOnlyOnce(BATCH);
+            assertThat(cluster.askedAlone).containsExactly(stuck);
+
+            cluster.stores.restart(FOLLOWER);
+            cluster.run(() -> {
+                assertThat(committed.await()).isTrue();
+                assertThat(cluster.read("row")).containsOnly("1");
+            });
+        }
+    }
+
+    /// No region's entry is large enough to be applied aside.
+    @Test
+    void anEngineBatchOfSeveralRegionsHasALimitInBytes() {
+        try (OneLeader cluster = new OneLeader(11, 1, 1, false)) {
+            String value = "v".repeat(100 << 10);
+            cluster.run(() -> {
+                cluster.put(REGIONS, "row", value);
+                assertThat(cluster.read("row")).containsOnly(value);
+            });
+            cluster.stores.awaitSameEverywhere();
+            assertThat(
+                            cluster.writes.stream()
+                                    .mapToLong(NodeCommitTest::valueBytes)
+                                    .max()
+                                    .orElseThrow())
+                    .isBetween(2L * value.length(), 512L << 10);
+        }
+    }
+
+    private static long valueBytes(Written written) {
+        long bytes = 0;
+        for (EngineBatch.Write write : written.batch().writes()) {
+            ByteSlice value = write.value();
+            bytes += value == null ? 0 : value.length();
+        }
+        return bytes;
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.RegionCall;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
@@ -25,10 +26,12 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
-/// Three stores with ten regions, all led by the first store, and a gateway whose calls are recorded.
+/// Three stores with ten regions or more, all led by the first store, and a gateway whose calls are recorded.
 final class OneLeader implements AutoCloseable {
     static final int REGIONS = 10;
     static final NodeId LEADER = new NodeId(1);
@@ -43,6 +46,9 @@ final class OneLeader implements AutoCloseable {
     /// The services of the gateway's calls to regions on other nodes.
     final List<String> calls = new ArrayList<>();
 
+    /// The regions that got one of those calls for themselves.
+    final Set<RegionId> askedAlone = new HashSet<>();
+
     final List<Written> writes = new ArrayList<>();
     int clusterVersion = VersionRange.SUPPORTED.newest();
     private long nextRegion = 100;
@@ -51,6 +57,10 @@ final class OneLeader implements AutoCloseable {
     record Written(NodeId node, Thread applier, long step, EngineBatch batch) {}
 
     OneLeader(long seed, int loops, int appliers, boolean isGatewayRemote) {
+        this(seed, loops, appliers, isGatewayRemote, REGIONS);
+    }
+
+    OneLeader(long seed, int loops, int appliers, boolean isGatewayRemote, int regions) {
         stores = new RegionCluster(seed).withLoops(loops, appliers);
         world = stores.world();
         stores.observingWrites((node, batch) ->
@@ -68,15 +78,15 @@ final class OneLeader implements AutoCloseable {
         transactions = new Transactions(env, stores.oracle(), router, env::node, TxnFaults.NONE);
         run(() -> {
             moveLeader(router, 0, LEADER);
-            for (int region = 1; region < REGIONS; region++) {
+            for (int region = 1; region < regions; region++) {
                 split(key(region, ""));
             }
-            for (int region = 1; region < REGIONS; region++) {
+            for (int region = 1; region < regions; region++) {
                 moveLeader(router, region, LEADER);
             }
         });
         world.runFor(Duration.ofSeconds(4));
-        run(() -> put(REGIONS, "warm", "0"));
+        run(() -> put(regions, "warm", "0"));
         world.runFor(Duration.ofMillis(200));
     }
 
@@ -169,6 +179,9 @@ final class OneLeader implements AutoCloseable {
                                     && arguments[1] instanceof Network.Service<?, ?> service
                                     && service.name().matches("region(-batch)?")) {
                                 calls.add(service.name());
+                                if (arguments[2] instanceof RegionCall call) {
+                                    askedAlone.add(call.request().header().region());
+                                }
                             }
                             return method.invoke(machine.network(), arguments);
                         });
