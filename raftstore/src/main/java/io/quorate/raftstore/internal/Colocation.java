@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Values are in one encoding for the whole group, and compare as unsigned bytes. Implementations are immutable.
 public interface Colocation {
-    /// At least two, disjoint and in key order. Each has an end.
+    /// At least one, disjoint and in key order. Each has an end.
     List<KeySpan> members();
 
     /// The value that a key of a member begins with; null if the key holds no whole value, or NULL.

@@ -4,14 +4,17 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.internal.Colocation;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.PlacementRules.ZoneRule;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.part.TablePlacement;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The co-location groups and preferred zones of all databases at one version of the catalog. Immutable.
@@ -31,6 +35,9 @@ public final class CatalogPlacement {
     private final NavigableMap<ByteSlice, ColocationGroup> groupsByMember = new TreeMap<>();
 
     private final String clusterZone;
+
+    /// Each hash-sharded index, as a group of one member whose values are the buckets. Placement then spreads it bucket by bucket.
+    private final List<Colocation> sharded = new ArrayList<>();
 
     /// The keys at which the zone changes, with the zone from there on. Keys that no table has go with the table before
     /// them, so that neighbours of one zone can share a region.
@@ -57,8 +64,21 @@ public final class CatalogPlacement {
         for (ColocationGroup group : groups) {
             group.keys().members().forEach(member -> groupsByMember.put(member.start(), group));
         }
+        catalog.tables().forEach(this::addSharded);
         if (!zones.isEmpty()) {
             findZoneBorders(catalog, zones);
+        }
+    }
+
+    private void addSharded(TableDescriptor table) {
+        for (IndexDescriptor index : table.indexes()) {
+            if (index.hashBuckets() > 0 && !table.isPartitioned()) {
+                KeyRange keys = Keys.ofIndex(table, index);
+                sharded.add(
+                        new ColocatedKeys(
+                                List.of(new KeySpan(keys.start(), keys.end())),
+                                List.of(SqlType.INT2)));
+            }
         }
     }
 
@@ -121,7 +141,8 @@ public final class CatalogPlacement {
             }
         });
         return new PlacementRules(
-                groups.stream().map(ColocationGroup::keys).toList(),
+                Stream.concat(groups.stream().map(ColocationGroup::keys), sharded.stream())
+                        .toList(),
                 clusterZone.equals(NO_ZONE) ? null : clusterZone,
                 rules);
     }

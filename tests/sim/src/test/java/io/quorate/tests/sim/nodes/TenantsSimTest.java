@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/// A multi-tenant database as its load comes and goes, without placement by hand.
+/// A multi-tenant database, and a hash-sharded table, as their load comes and goes, without placement by hand.
 class TenantsSimTest extends SqlOnNodes {
     private static final int TENANTS = 12;
     private static final long THINK_NANOS = 40_000_000L;
@@ -67,6 +67,39 @@ class TenantsSimTest extends SqlOnNodes {
         assertThat(committed).isPositive();
         assertThat(sql(3, "SELECT sum(orders), (SELECT count(*) FROM orders) FROM tenants"))
                 .isEqualTo(committed + " " + committed);
+    }
+
+    /// Every commit has a row and an index entry, so no single split would keep commits whole.
+    @Test
+    void ascendingKeysSpreadByTheirBuckets() {
+        run(
+                1,
+                "CREATE TABLE events (id int PRIMARY KEY WITH (hash_buckets = 8), at int)",
+                "CREATE INDEX ON events (at) WITH (hash_buckets = 8)");
+        Cluster.Node gateway = cluster.node(new NodeId(2));
+        gateway.env().tasks().start("events", () -> insertEvents(gateway));
+        world.runFor(Duration.ofSeconds(1));
+        world.machine(new NodeId(Integer.parseInt(leadersOfEvents()))).processor().occupy(1);
+
+        await(
+                "the buckets have several leaders",
+                Duration.ofSeconds(20),
+                () -> leadersOfEvents().length() > 1);
+        assertThat(sql(3, "SELECT count(*) = max(id) + 1 FROM events")).isEqualTo("true");
+    }
+
+    private String leadersOfEvents() {
+        return sql(
+                1,
+                "SELECT DISTINCT leader FROM quorate_internal.table_regions WHERE table_name = 'events' AND leader > 0");
+    }
+
+    private void insertEvents(Cluster.Node node) {
+        SqlConversation session = engines.converse(node);
+        for (int id = 0; isLoaded; id++) {
+            session.execute("INSERT INTO events VALUES (%d, %d)".formatted(id, id));
+            node.env().tasks().sleepNanos(THINK_NANOS / 4);
+        }
     }
 
     private void awaitLayout(String what, Predicate<GroupLayout> condition) {
