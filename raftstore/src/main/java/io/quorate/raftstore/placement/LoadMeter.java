@@ -28,12 +28,14 @@ final class LoadMeter {
     private long total;
 
     /// @param operations reads and committed entries so far
-    private record Reading(long term, long operations, int samples, double load) {
+    /// @param meanLoad over about the last [#SETTLED_SAMPLES]
+    private record Reading(long term, long operations, int samples, double load, double meanLoad) {
         Reading next(long operationsNow, long nanos) {
             double rate = (operationsNow - operations) * NANOS_PER_SECOND / Math.max(1, nanos);
             double average = samples == 0 ? rate : load + SAMPLE_WEIGHT * (rate - load);
+            int count = Math.min(samples + 1, SETTLED_SAMPLES);
             return new Reading(
-                    term, operationsNow, Math.min(samples + 1, SETTLED_SAMPLES), average);
+                    term, operationsNow, count, average, meanLoad + (rate - meanLoad) / count);
         }
 
         boolean isSettled() {
@@ -74,7 +76,7 @@ final class LoadMeter {
             long operations = group.reads() + status.commitIndex();
             Reading last = readings.get(group.id());
             if (last == null || last.term() != status.term()) {
-                readings.put(group.id(), new Reading(status.term(), operations, 0, 0));
+                readings.put(group.id(), new Reading(status.term(), operations, 0, 0, 0));
                 continue;
             }
             Reading next = last.next(operations, nanos);
@@ -82,7 +84,7 @@ final class LoadMeter {
             long load = Math.round(next.load());
             total += load;
             hasSettled |= next.isSettled() && !last.isSettled();
-            if (next.isSettled() && load == 0) {
+            if (next.isSettled() && load == 0 && Math.round(next.meanLoad()) == 0) {
                 groups.remove();
             }
         }
@@ -98,6 +100,12 @@ final class LoadMeter {
     long loadOf(GroupId group) {
         Reading reading = readings.get(group);
         return reading == null ? 0 : Math.round(reading.load());
+    }
+
+    /// As [#loadOf], over a longer time.
+    long meanLoadOf(GroupId group) {
+        Reading reading = readings.get(group);
+        return reading == null ? 0 : Math.round(reading.meanLoad());
     }
 
     boolean isSettled(GroupId group) {

@@ -432,7 +432,7 @@ public final class PlacementLoop {
         for (int i = 0; i < count; i++) {
             chosen.add(all.get(i * all.size() / count));
         }
-        return new StoreReport.Measure(group.bytes(), chosen);
+        return new StoreReport.Measure(group.bytes(), meter.meanLoadOf(group.id()), chosen);
     }
 
     /// Does not wait: the outcome shows in a later report.

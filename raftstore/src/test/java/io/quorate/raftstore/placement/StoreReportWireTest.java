@@ -26,7 +26,8 @@ class StoreReportWireTest {
 
     @Test
     void aReportWithSizesHasANewVersion() {
-        StoreReport.Measure led = new StoreReport.Measure(500L << 20, List.of(ByteSlice.utf8("k")));
+        StoreReport.Measure led =
+                new StoreReport.Measure(500L << 20, 7, List.of(ByteSlice.utf8("k")));
         assertThat(roundTrip(new StoreReport.Sizes(2L << 40, List.of(led)))).startsWith(4);
     }
 

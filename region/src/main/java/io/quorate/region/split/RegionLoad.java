@@ -24,6 +24,8 @@ public final class RegionLoad {
     private static final int HOT_ROUNDS = 10;
     private static final int SAMPLES_PER_ROUND = 64;
 
+    private static final int CANDIDATES_MAX = 32;
+
     /// A longer key is truncated in a sample.
     private static final int SAMPLE_BYTES_MAX = 512;
 
@@ -149,8 +151,10 @@ public final class RegionLoad {
         List<Span> all = rounds.stream().flatMap(List::stream).toList();
         ByteSlice best = null;
         int bestSide = 0;
-        for (Span candidate : all) {
-            ByteSlice key = groups.startOf(candidate.first());
+        List<ByteSlice> keys =
+                all.stream().map(span -> groups.startOf(span.first())).sorted().toList();
+        for (int i = 0; i < keys.size(); i += Math.ceilDiv(keys.size(), CANDIDATES_MAX)) {
+            ByteSlice key = keys.get(i);
             int side = smallerSide(all, key);
             if (side > bestSide
                     && divides(all, key)

@@ -23,8 +23,9 @@ public record StoreReport(
     public record Sizes(long diskBytes, List<Measure> led) {}
 
     /// @param bytes the size of one replica
+    /// @param meanLoad as [GroupReport#load], over about 30 rounds
     /// @param sampledKeys of recent requests, oldest first
-    public record Measure(long bytes, List<ByteSlice> sampledKeys) {}
+    public record Measure(long bytes, long meanLoad, List<ByteSlice> sampledKeys) {}
 
     /// Somebody asked for `target` to lead the group, so balancing leaves its leader alone.
     public record Pin(GroupId group, NodeId target, long ageMillis) {}

@@ -15,10 +15,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The two do not undo each other: a node spreads only from [Usage#SHORT], and gathers only what leaves it below
 /// [Usage#GATHERED_MAX]. Each move for capacity narrows the gap in load between two nodes without reversing it, so under
-/// a steady load moves come to an end.
+/// a steady load moves come to an end. Only the home goes by its use alone, because timestamps are no load of a region.
 final class LeaderPlacement {
     /// Use is noisy: the gap between two nodes must exceed a group's use by so many percent.
     private static final double USE_MARGIN = 10;
+
+    /// From this use on, requests queue. Every percent of a gap is then lost throughput, so half the margin is enough for a move
+    /// that copies nothing.
+    private static final double SATURATED = 95;
 
     private final Plan plan;
     private final StoreTally home;
@@ -87,9 +91,11 @@ final class LeaderPlacement {
     /// are tables that were created together, and the catalog comes first.
     private void relieve(StoreTally source, List<PlannedGroup> groups) {
         groups.sort(Comparator.comparing(LeaderPlacement::startOf).reversed());
+        // How far the demand exceeds a saturated node's capacity is unknown.
+        double relieved = source.use >= SATURATED ? Usage.RELIEVED / 2.0 : Usage.RELIEVED;
         StoreTally last = null;
         for (PlannedGroup group : groups) {
-            if (source.use <= Usage.RELIEVED) {
+            if (source.use <= relieved) {
                 return;
             }
             List<StoreTally> ready = group.voters.stream().filter(group::isReadyOn).toList();
@@ -147,11 +153,15 @@ final class LeaderPlacement {
         return from != null
                 && to != null
                 && group.mayBeLedBy(target)
-                && source.load - target.load > group.load
-                && gap(source, target) > from.scaledTo(to, group.use());
+                && (source.isHome || source.load - target.load > group.load)
+                && gap(source, target)
+                                + (from.sustained() >= SATURATED && group.isReadyOn(target)
+                                        ? USE_MARGIN / 2
+                                        : 0)
+                        > from.scaledTo(to, group.use());
     }
 
-    /// By how much the use of `source` surely exceeds that of a node that could take its leaders; else 0.
+    /// By how much the use of `source` surely exceeds that of `target`; negative if that cannot take its leaders.
     static double gap(StoreTally source, StoreTally target) {
         Usage from = source.usage;
         Usage to = target.usage;
@@ -160,10 +170,11 @@ final class LeaderPlacement {
                 || !target.isUsable
                 || !target.isSteady
                 || from.sharesProcessorsWith(to)) {
-            return 0;
+            return Double.NEGATIVE_INFINITY;
         }
+
         // A passing dip in the target's use is no reason to move.
-        return Math.max(0, source.use - Math.max(target.use, to.sustained()) - USE_MARGIN);
+        return source.use - Math.max(target.use, to.sustained()) - USE_MARGIN;
     }
 
     private static ByteSlice startOf(PlannedGroup group) {

@@ -40,8 +40,6 @@ final class Plan {
     /// Bounds how much larger or smaller than the median a disk counts. Elastic file systems report exabytes.
     private static final double DISK_RATIO_MAX = 8;
 
-    private static final StoreReport.Measure UNMEASURED = new StoreReport.Measure(0, List.of());
-
     final List<PlannedGroup> groups = new ArrayList<>();
     final List<StoreTally> usable = new ArrayList<>();
 
@@ -79,9 +77,12 @@ final class Plan {
         stores.values()
                 .forEach(node -> node.usePerLoad = node.use / (double) Math.max(1, node.load));
         home = readGoal();
+        if (home != null) {
+            discountTimestamps(home);
+        }
         merges = new MergePairs(this, byId);
         evictStaleReplicas(byId);
-        targets = new Targets(usable, SENDERS_PER_RECEIVER * state.config().fillingMax());
+        targets = new Targets(usable, SENDERS_PER_RECEIVER * fillCostMax());
     }
 
     List<Operator> operators() {
@@ -94,14 +95,18 @@ final class Plan {
 
     /// Whether the group's leader may fill one more learner.
     boolean canFill(PlannedGroup group) {
-        return group.leader.outgoing < state.config().fillingMax();
+        return group.leader.outgoing + group.fillCost <= fillCostMax();
+    }
+
+    private int fillCostMax() {
+        return PlannedGroup.FILL_COST_MAX * state.config().fillingMax();
     }
 
     /// Begins to move a replica from `source`, or to add one.
     void addLearner(PlannedGroup group, StoreTally target, @Nullable StoreTally source) {
-        group.leader.outgoing++;
+        group.leader.outgoing += group.fillCost;
         group.plannedTarget = target;
-        targets.adjust(target, group.weightOn(target), 1);
+        targets.adjust(target, group.weightOn(target), group.fillCost);
         if (source != null) {
             release(group, source);
         }
@@ -187,7 +192,7 @@ final class Plan {
             StoreReport.Sizes sizes = hasSizes ? report.sizes() : null;
             for (int i = 0; i < report.led().size(); i++) {
                 GroupReport group = report.led().get(i);
-                StoreReport.Measure measure = sizes == null ? UNMEASURED : sizes.led().get(i);
+
                 KeySpan keys = group.keys();
                 int wanted =
                         policy == null
@@ -197,8 +202,7 @@ final class Plan {
                         group.id(),
                         new PlannedGroup(
                                 group,
-                                measure.bytes(),
-                                measure.sampledKeys(),
+                                sizes == null ? null : sizes.led().get(i),
                                 Math.max(wanted, state.config().replicas()),
                                 this::store),
                         (one, other) -> one.report.term() > other.report.term() ? one : other);
@@ -236,8 +240,8 @@ final class Plan {
     private static void count(PlannedGroup group) {
         StoreTally learner = group.learner;
         if (learner != null) {
-            learner.incoming++;
-            group.leader.outgoing++;
+            learner.incoming += group.fillCost;
+            group.leader.outgoing += group.fillCost;
         }
         if (!group.isOracle()) {
             group.voters.forEach(voter -> voter.weight += group.weightOn(voter));
@@ -307,6 +311,22 @@ final class Plan {
                             && (leader.isHome || leader.isGathered || isIdle || group.isOracle());
         }
         return chosen;
+    }
+
+    /// The home's use includes the timestamps of the whole cluster, which do not move with its leaders. Their operations cost
+    /// what they do on the other busy nodes.
+    private void discountTimestamps(StoreTally chosen) {
+        double use = 0;
+        long load = 0;
+        for (StoreTally node : usable) {
+            if (node != chosen && node.load > chosen.load) {
+                use += node.use;
+                load += node.load;
+            }
+        }
+        if (load > 0) {
+            chosen.usePerLoad = Math.min(chosen.usePerLoad, use / (double) load);
+        }
     }
 
     private void evictStaleReplicas(Map<GroupId, PlannedGroup> byId) {

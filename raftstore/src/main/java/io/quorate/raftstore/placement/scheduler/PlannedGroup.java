@@ -7,6 +7,7 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.placement.report.GroupReport;
+import io.quorate.raftstore.placement.report.StoreReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class PlannedGroup {
     /// Reads and log entries per second from which a group is hot.
     private static final long HOT_LOAD = 50;
+
+    /// The [#fillCost] of a group, unless it is known to be small.
+    static final int FILL_COST_MAX = 4;
 
     /// The bytes that weigh as much as an empty replica.
     private static final long UNIT_BYTES = 8 << 20;
@@ -44,6 +48,9 @@ final class PlannedGroup {
 
     /// The lead of its slice, if it follows one. That is its anchor too.
     @Nullable PlannedGroup lead;
+
+    /// What a new replica counts against the limits on copies. A small one spends its time on changes of members, not on bytes.
+    final int fillCost;
 
     /// Whether it has co-located keys whose slices are unknown in this round.
     boolean isHeld;
@@ -76,18 +83,23 @@ final class PlannedGroup {
 
     PlannedGroup(
             GroupReport report,
-            long bytes,
-            List<ByteSlice> sampledKeys,
+            StoreReport.@Nullable Measure measure,
             int wantedVoters,
             Function<NodeId, StoreTally> stores) {
         this.report = report;
-        this.bytes = bytes;
-        this.sampledKeys = sampledKeys;
-        load = report.load();
+        bytes = measure == null ? 0 : measure.bytes();
+        sampledKeys = measure == null ? List.of() : measure.sampledKeys();
+        fillCost = measure != null && bytes < UNIT_BYTES ? 1 : FILL_COST_MAX;
+
         sizeUnits = bytes / UNIT_BYTES;
         this.wantedVoters = wantedVoters;
         Membership members = report.members();
         leader = stores.apply(report.leader());
+        // A lull must not make a group look light enough to move.
+        load =
+                measure != null && leader.isShort()
+                        ? Math.max(report.load(), measure.meanLoad())
+                        : report.load();
         voters = new ArrayList<>(members.voters().size());
         members.voters().forEach(voter -> voters.add(stores.apply(voter)));
         learner = members.learners().isEmpty() ? null : stores.apply(members.learners().getFirst());

@@ -3,12 +3,14 @@ package io.quorate.raftstore.placement.scheduler;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.placement.report.Usage;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,6 +38,12 @@ final class SliceCuts {
     private final Map<PlannedGroup, SortedSet<ByteSlice>> splits = new LinkedHashMap<>();
     private int newRegions;
 
+    /// What other nodes could take from one that is short of capacity, in operations per second.
+    ///
+    /// @param partLoad that a slice should have
+    /// @param loadMax of a slice that could move
+    private record Relief(double partLoad, double loadMax) {}
+
     SliceCuts(Plan plan) {
         this.plan = plan;
     }
@@ -54,14 +62,14 @@ final class SliceCuts {
     private void plan(Slice slice, boolean maySpread) {
         PlannedGroup reference = slice.reference();
         StoreTally node = reference.leader;
-        double partLoad = maySpread && reference.pinned == null ? partLoad(reference) : 0;
-        double load = partLoad == 0 ? 0 : slice.loadOn(node);
-        boolean isToSpread = load * node.usePerLoad >= PART_USE_MIN;
+        Relief relief = maySpread && reference.pinned == null ? relief(reference) : null;
+        boolean isToSpread = relief != null && slice.loadOn(node) * node.usePerLoad >= PART_USE_MIN;
         NavigableSet<ByteSlice> values = cutsBySize(slice);
         if (values.isEmpty()
+                && relief != null
                 && isToSpread
                 && slice.siblings < SLICES_PER_NODE_MAX * plan.usable.size()) {
-            values = cutsByLoad(slice, partLoad);
+            values = cutsByLoad(slice, relief);
         }
         for (PlannedGroup region : slice.regions) {
             if (isToSpread || !values.isEmpty() || isApart(slice, region)) {
@@ -84,13 +92,13 @@ final class SliceCuts {
                 : isLedApart && !slice.samples.isEmpty();
     }
 
-    /// The load that one slice should have so that its node can be relieved; 0 if the node is not to be, or cannot be. It is the
-    /// node's share among all that could help, and at most half of the widest gap in use.
-    private double partLoad(PlannedGroup reference) {
+    /// Null if the region's leader is not to be relieved, or cannot be. A part is the node's share among all that could help, and
+    /// at most half of the widest gap in use.
+    private @Nullable Relief relief(PlannedGroup reference) {
         StoreTally source = reference.leader;
         Usage from = source.usage;
         if (from == null || !source.isShort() || source.load < plan.limits().busyLoad()) {
-            return 0;
+            return null;
         }
         int receivers = 0;
         double gapMax = 0;
@@ -102,17 +110,19 @@ final class SliceCuts {
             }
         }
         double use = Math.max(PART_USE_MIN, Math.min(gapMax / 2, source.use / (receivers + 1)));
-        return receivers == 0 ? 0 : use / source.usePerLoad;
+        return receivers == 0
+                ? null
+                : new Relief(use / source.usePerLoad, gapMax / source.usePerLoad);
     }
 
-    /// Divides the sampled load into parts of about `partLoad`. A value with that much load is a part by itself.
-    private static NavigableSet<ByteSlice> cutsByLoad(Slice slice, double partLoad) {
+    /// Divides the sampled load into parts, unless none of them could move. A value with the load of a part is one by itself.
+    private static NavigableSet<ByteSlice> cutsByLoad(Slice slice, Relief relief) {
         NavigableMap<ByteSlice, Double> loads = new TreeMap<>();
         slice.samples.forEach(sample -> loads.merge(sample.value(), sample.load(), Double::sum));
         if (slice.samples.size() < SAMPLES_MIN) {
             return new TreeSet<>();
         }
-        NavigableSet<ByteSlice> values = divide(loads, partLoad);
+        NavigableSet<ByteSlice> values = divide(loads, relief.partLoad());
         // With ascending values, the load would at once be above the cut again.
         ByteSlice lowest = extreme(slice, 2 / 3.0, 1, Comparator.naturalOrder());
         ByteSlice highest = extreme(slice, 0, 1 / 3.0, Comparator.reverseOrder());
@@ -121,7 +131,13 @@ final class SliceCuts {
                         || highest == null
                         || value.compareTo(lowest) <= 0
                         || value.compareTo(highest) > 0);
-        return values;
+        Map<ByteSlice, Double> parts = new TreeMap<>();
+        loads.forEach((value, load) ->
+                parts.merge(
+                        Objects.requireNonNullElse(values.floor(value), ByteSlice.EMPTY),
+                        load,
+                        Double::sum));
+        return Collections.min(parts.values()) < relief.loadMax() ? values : new TreeSet<>();
     }
 
     /// The first value in an order, among the samples of a recency.

@@ -162,7 +162,7 @@ final class Slices {
                     PlacementRules.overlapping(region.parts, Slice.Part::keys, point)) {
                 ByteSlice value = part.slice().colocation.valueOf(part.member(), key);
                 if (value != null) {
-                    double load = (double) region.report.load() / count;
+                    double load = (double) region.load / count;
                     part.slice()
                             .samples
                             .add(new Slice.Sample(value, region.leader, load, (double) i / count));

@@ -44,10 +44,10 @@ final class StoreTally {
     int leaders;
     long load;
 
-    /// Learners that are being filled on this node.
+    /// The [cost][PlannedGroup#fillCost] of the learners that are being filled on this node.
     int incoming;
 
-    /// Learners that this node fills as a leader.
+    /// That of the learners that this node fills as a leader.
     int outgoing;
 
     /// Leaders that it gives up in this round.

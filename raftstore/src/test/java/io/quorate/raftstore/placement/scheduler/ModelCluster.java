@@ -82,6 +82,12 @@ final class ModelCluster {
 
     boolean isOneHost;
 
+    /// What the home uses beside its regions, in percent.
+    int useOfTimestamps;
+
+    /// As of the last round.
+    NodeId lastHome = new NodeId(3);
+
     ToLongFunction<GroupReport> groupBytes = _ -> 0;
     ToLongFunction<NodeId> diskBytes = _ -> 1L << 40;
 
@@ -291,7 +297,12 @@ final class ModelCluster {
                         .filter(pin -> pin.target().equals(node))
                         .mapToLong(pin -> groups.get(placeOf(pin.group())).load())
                         .sum();
-        int use = (int) Math.min(100, 100 * load / capacity);
+        int use =
+                (int)
+                        Math.min(
+                                100,
+                                100 * load / capacity
+                                        + (node.equals(lastHome) ? useOfTimestamps : 0));
         long sent = statements.getOrDefault(node, 0L);
         Usage usage =
                 new Usage(
@@ -363,6 +374,7 @@ final class ModelCluster {
                         .add(
                                 new StoreReport.Measure(
                                         groupBytes.applyAsLong(group),
+                                        group.load(),
                                         samples.getOrDefault(group.id(), List.of())));
             }
             for (NodeId member : group.members().all()) {
@@ -373,6 +385,7 @@ final class ModelCluster {
         }
         reports.forEach(this::measure);
         Home.Goal goal = home.round(new Roster(nodes), rules);
+        lastHome = goal == null ? lastHome : goal.home();
         return new ClusterState(
                 new Roster(nodes),
                 List.copyOf(reports.values()),

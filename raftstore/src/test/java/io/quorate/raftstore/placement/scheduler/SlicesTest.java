@@ -89,6 +89,19 @@ class SlicesTest {
     }
 
     @Test
+    void aHomeThatIsBusyWithTimestampsGivesUpItsLastSlices() {
+        ModelCluster cluster = cluster(1, 6, 1);
+        load(cluster, GROUP, _ -> 2, 3);
+        cluster.converge();
+        assertThat(cluster.leaders()).contains(cluster.lastHome.value());
+
+        cluster.useOfTimestamps = 95;
+        cluster.converge();
+        assertThat(cluster.groups)
+                .noneMatch(group -> group.leader().equals(cluster.lastHome) && group.load() > 0);
+    }
+
+    @Test
     void aNewMemberIsCutAndJoinsTheSlicesWhereTheyAre() {
         ModelCluster cluster = cluster(1, 6, 1);
         load(cluster, GROUP, _ -> 2, 3.5);

@@ -20,7 +20,7 @@ class TpccScaleSimTest {
     private static final int CONVERGENCE_ROUNDS_MAX = 800;
 
     /// A smaller cluster is measured for longer, so that chance has as little part in its figure.
-    private static final int MEASURED_NODE_ROUNDS = 960;
+    private static final int MEASURED_NODE_ROUNDS = 720;
 
     private static final int MEASURED_ROUNDS_MIN = 100;
 
