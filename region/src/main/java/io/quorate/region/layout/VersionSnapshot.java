@@ -72,7 +72,10 @@ public final class VersionSnapshot implements EngineSnapshot {
 
     /// The value that a record gives its key; null unless it is a PUT.
     public @Nullable ByteSlice value(ByteSlice key, WriteRecord record) {
-        if (record.kind() != WriteRecord.Kind.PUT || record.shortValue() != null) {
+        if (record.kind() != WriteRecord.Kind.PUT) {
+            return null;
+        }
+        if (record.shortValue() != null) {
             return record.shortValue();
         }
         return Check.present(

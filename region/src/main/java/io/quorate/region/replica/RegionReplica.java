@@ -536,6 +536,11 @@ public final class RegionReplica {
         if (leadership.current() == null) {
             return open.routing.notLeading();
         }
+        // After a split, the sender's key may belong to another region.
+        RegionError moved = open.routing.moved(transfer.header());
+        if (moved != null) {
+            return moved;
+        }
         open.group.transferLeadership(transfer.target());
         return new RegionReply.Done(null);
     }

@@ -15,6 +15,7 @@ import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
+import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.sql.catalog.Hierarchy;
 import io.quorate.sql.catalog.Schema;
@@ -198,6 +199,7 @@ public final class RegionAdmin {
 
     /// A region that holds several slices goes with the first.
     private List<Move> dealSlices(ColocationGroup group, DdlSession session) {
+        group.members().forEach(member -> awaitLeaders(member.range()));
         RegionSlices slices = RegionSlices.read(List.of(group), client);
         if (slices.partsOf(KeyRange.ALL).getFirst().sliced().cuts.isEmpty()) {
             return List.of();
@@ -301,9 +303,22 @@ public final class RegionAdmin {
     private Collection<RegionDescriptor> regionsOf(List<KeyRange> ranges) {
         Map<RegionId, RegionDescriptor> regions = new LinkedHashMap<>();
         for (KeyRange range : ranges) {
-            client.describe(range).forEach(each -> regions.put(each.region().id(), each.region()));
+            awaitLeaders(range).forEach(each -> regions.put(each.region().id(), each.region()));
         }
         return regions.values();
+    }
+
+    /// Only a leader is sure to know its region's borders, and a region that has just been split off has none yet.
+    private List<RegionLocation> awaitLeaders(KeyRange range) {
+        long beginNanos = env.clock().nanos();
+        List<RegionLocation> found = client.askLeadersOf(range);
+        while (found.stream().anyMatch(each -> each.leader() == null)
+                && env.clock().nanos() - beginNanos < MOVE_NANOS) {
+            Cancellation.check();
+            Cancellation.sleep(env, PAUSE_NANOS);
+            found = client.askLeadersOf(range);
+        }
+        return found;
     }
 
     /// The region is asked even if it is known to begin there: the boundary may be an automatic one, or merged away. A
