@@ -379,6 +379,26 @@ class ProtocolRulesTest {
     }
 
     @Test
+    void aLockOfTheNewestVersionChecksTheLostOne() {
+        TransactionOptions readCommitted =
+                new TransactionOptions(
+                        Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false, false, 0);
+        assertNeeded(
+                Tap.setting(PessimisticLock.class, "upgraded", _ -> null),
+                (world, breach) -> {
+                    world.observer.put("a0", "1");
+                    world.awaitLocksInMemory();
+                    Session holder =
+                            tapped(world, breach).begin(readCommitted, lock("a0", RowLock.UPDATE));
+                    world.stores.losePower(world.stores.leaderOf(key("a0")));
+                    world.observer.put("a0", "2");
+                    String outcome = holder.run(each -> each.lockNewest(key("a0"), RowLock.UPDATE));
+                    assertThat(outcome).isIn("ok", "40001");
+                    return outcome.equals("ok");
+                });
+    }
+
+    @Test
     void aComputedCommitDoesNotRaiseTheNewestRead() {
         Tap raising =
                 (request, onward) -> {

@@ -21,6 +21,7 @@ import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The runs of a statement that writes or locks rows.
@@ -92,8 +93,17 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
         }
         StatementContext context = runner.contextOf(admitted, null);
         try {
+            Supplier<HeldRows> run =
+                    () ->
+                            execute(
+                                    admitted.plan(),
+                                    runner.executionOf(statement, context, standsAlone));
+            // The snapshot of a plain INSERT may lack commits from before it began. They must leave
+            // no gap in a sequence.
             HeldRows rows =
-                    execute(admitted.plan(), runner.executionOf(statement, context, standsAlone));
+                    !standsAlone && admitted.plan().forwardability().isPlainInsert()
+                            ? runner.sequences().puttingBackForRerun(admitted.schema(), run)
+                            : run.get();
             runner.countChanged(admitted.plan(), affectedRows, memberRows);
             RowSource returned = rows.read();
             if (standsAlone) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The sequence functions of a session, with the values that it drew last.
@@ -134,6 +135,27 @@ public final class SessionSequences {
     /// Values that no statement has used are used next, if they are still the newest then.
     public void putBack(List<Values> values, Schema schema) {
         cache.putBack(values, schema);
+    }
+
+    /// Runs a statement. If it has to run again for a newer row, the values that it drew are [put back][#putBack].
+    <T> T puttingBackForRerun(Schema schema, Supplier<T> statement) {
+        List<Values> outer = journal;
+        List<Values> drawn = new ArrayList<>(0);
+        journal = drawn;
+        try {
+            return statement.get();
+        } catch (QuorateException error) {
+            if (error.code() == ErrorCode.NEWER_ROW) {
+                putBack(drawn, schema);
+                drawn.clear();
+            }
+            throw error;
+        } finally {
+            journal = outer;
+            if (outer != null) {
+                outer.addAll(drawn);
+            }
+        }
     }
 
     /// At the end of a request.

@@ -189,7 +189,6 @@ class ForwardingFaultsTest {
                 .as("the receipt lies in the region of the row")
                 .isEqualTo(atOnce + 1);
         other.run("ALTER TABLE accounts SPLIT AT (3)");
-        world.runFor(Duration.ofMillis(200));
         other.run("ALTER TABLE accounts TRANSFER LEADER OF (2) TO " + third.value());
         assertThat(result.isDone()).isFalse();
 
@@ -201,6 +200,17 @@ class ForwardingFaultsTest {
 
     // Stale routes.
 
+    @Test
+    void scatterStraightAfterASplitMovesTheNewRegions() {
+        other.run("ALTER TABLE accounts SPLIT AT (2), (3)");
+        other.run("ALTER TABLE accounts SCATTER");
+        world.runFor(Duration.ofMillis(100));
+
+        List<Object[]> regions =
+                world.call(other.env, () -> other.sql.execute("SHOW REGIONS FROM TABLE accounts"));
+        assertThat(regions.stream().map(row -> row[3])).containsExactlyInAnyOrder(1L, 2L, 3L);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -209,7 +219,6 @@ class ForwardingFaultsTest {
             })
     void aGatewayThatOnlyForwardsFollowsASplitAndAMove(String statement) {
         other.run("ALTER TABLE accounts SPLIT AT (3)");
-        world.runFor(Duration.ofMillis(200));
         other.run("ALTER TABLE accounts TRANSFER LEADER OF (3) TO " + third.value());
         long returned = counter("quorate_sql_forward_returned_total");
 
@@ -239,6 +248,61 @@ class ForwardingFaultsTest {
         client.run("INSERT INTO accounts VALUES (5, 1)");
         writer.run("DELETE FROM accounts WHERE id = 3");
         assertThat(await(client.start("INSERT INTO cards VALUES (4, 3, 0)"))).isEqualTo("23503");
+    }
+
+    @Test
+    void anInsertThatItsSnapshotMadeRunAgainSkipsNoSequenceValue() {
+        other.run("CREATE TABLE cards (id serial PRIMARY KEY, account int REFERENCES accounts)");
+        Connection writer = new Connection(leader);
+        client.run("SET statement_forwarding = off");
+        client.run("BEGIN");
+        client.run("INSERT INTO cards (account) VALUES (1)");
+        writer.run("INSERT INTO accounts VALUES (4, 0)");
+
+        assertThat(client.run("INSERT INTO cards (account) VALUES (4), (4) RETURNING id"))
+                .isEqualTo("2 3");
+    }
+
+    /// The gateway evaluates the keys before the statement runs.
+    @Test
+    void aKeyThatCannotBePredictedIsNoError() {
+        other.run("CREATE TYPE mood AS ENUM ('low', 'high')");
+        other.run(
+                "CREATE TABLE moods (mood mood, day date, tags int[], note text, PRIMARY KEY (mood, day))");
+        other.run("CREATE UNIQUE INDEX ON moods (lower(note))");
+        other.run("CREATE INDEX ON moods USING gin (tags)");
+        other.run("CREATE INDEX ON moods (day, note) WITH (hash_buckets = 4)");
+        other.run(
+                "CREATE FUNCTION days(label text, number bigint, wanted mood, since date) RETURNS bigint LANGUAGE plpgsql AS "
+                        + "'BEGIN RETURN (SELECT count(*) FROM moods WHERE mood = wanted AND day >= since::timestamp); END'");
+        client.run("INSERT INTO moods VALUES ('low', '2000-01-01', '{1}', 'A')");
+        client.run("SET enable_seqscan = off");
+        for (String first :
+                List.of(
+                        "'low', 0",
+                        "'low', 0",
+                        "'low', 0",
+                        "'low', 0",
+                        "'other', 9223372036854775806")) {
+            assertThat(client.run("SELECT days(" + first + ", 'low', '2000-01-01')"))
+                    .isEqualTo("1");
+        }
+        for (String condition :
+                List.of(
+                        "tags @> '{1}'",
+                        "lower(note) = 'a'",
+                        "day = '2000-01-01'",
+                        "day = ANY ('{2000-01-01,NULL}') AND note LIKE 'A%'",
+                        "(day, note) > ('2000-01-01', '')",
+                        "mood = 'low' OR (note IS NULL AND day = current_setting('app.day', true)::date)")) {
+            assertThat(client.run("SELECT note FROM moods WHERE " + condition))
+                    .as(condition)
+                    .isEqualTo("A");
+        }
+        assertThat(
+                        client.run(
+                                "SELECT (SELECT note FROM moods WHERE day = current_setting('app.day')::date) FROM moods WHERE note = 'B'"))
+                .isEmpty();
     }
 
     @Test
