@@ -172,12 +172,12 @@ class TenantRoundTripsTest {
     /// At first the payer has the tenant's number too, and precedes it among the arguments.
     @Test
     void aFunctionThatWentToTheWrongNodeLearnsItsArgumentAnew() {
-        String call = "SELECT transfer(%s, $1, 9, $2) AS anew";
+        String call = "SELECT transfer($3, $1, 9, $2) AS anew";
         shop.ask(2, "SELECT count(*) FROM customers, orders");
         List<Long> waited = new ArrayList<>();
         int[][] payersAndTenants = {{3, 3}, {3, 4}, {3, 5}, {3, 6}, {3, 4}, {4, 5}};
         for (int[] values : payersAndTenants) {
-            Bound bound = new Bound(call.formatted("$3"), List.of(values[1], ++runs, values[0]));
+            Bound bound = new Bound(call, List.of(values[1], ++runs, values[0]));
             waited.add(shop.measure(2, List.of(List.of(bound)), true));
         }
         assertThat(waited.get(1)).isGreaterThan(4);
