@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.catalog.codec.ObjectFormat;
+import io.quorate.sql.catalog.part.IndexAttribute;
+import io.quorate.sql.catalog.part.TablePlacement;
+import java.util.Map;
 import java.util.Random;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
@@ -26,7 +29,23 @@ class ObjectFormatTest {
         "COLLATION, 2765675659"
     })
     void storedBytesStayAsRecorded(CatalogKind kind, long recorded) {
-        RandomDescriptors samples = new RandomDescriptors(70_000, new Random(1));
+        assertThat(checksumOf(kind, Map.of())).isEqualTo(recorded);
+    }
+
+    /// Nodes of cluster version 3 read these tables. The checksum is from before the parameters existed.
+    @Test
+    void tablesWithoutPlacementOrBucketsKeepTheirBytes() {
+        Map<Class<?>, Object> omitted =
+                Map.of(
+                        TablePlacement.class,
+                        TablePlacement.NONE,
+                        IndexAttribute.HashSharded.class,
+                        new IndexAttribute.HashSharded(2));
+        assertThat(checksumOf(CatalogKind.TABLE, omitted)).isEqualTo(2764451828L);
+    }
+
+    private static long checksumOf(CatalogKind kind, Map<Class<?>, Object> omitted) {
+        RandomDescriptors samples = new RandomDescriptors(70_000, new Random(1), omitted);
         CRC32 checksum = new CRC32();
         for (int i = 0; i < 100; i++) {
             ByteSlice written = ObjectFormat.encode(samples.next(kind.descriptor()));
@@ -35,7 +54,7 @@ class ObjectFormatTest {
                     ObjectFormat.encode(ObjectFormat.of(kind).reader().apply(written))
                             .toByteArray());
         }
-        assertThat(checksum.getValue()).isEqualTo(recorded);
+        return checksum.getValue();
     }
 
     @Test

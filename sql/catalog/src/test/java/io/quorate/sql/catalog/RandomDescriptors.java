@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Fills every component of a descriptor by reflection. Two generators with equal seeds differ only in their ids.
 ///
 /// @param id the value of every id, also in types and bound SQL
-record RandomDescriptors(long id, Random random) {
+/// @param omitted types that are never drawn: a component has its given value, and a sealed type is never that case
+record RandomDescriptors(long id, Random random, Map<Class<?>, Object> omitted) {
     /// A number that looks like an id, for the components that hold none.
     static final long NUMBER = 20_000;
 
@@ -38,6 +39,10 @@ record RandomDescriptors(long id, Random random) {
 
     private static final int DEPTH_MAX = 5;
     private static final int ATTEMPTS_MAX = 1_000;
+
+    RandomDescriptors(long id, Random random) {
+        this(id, random, Map.of());
+    }
 
     <T> T next(Class<T> type) {
         return type.cast(ofClass(type, "", 0));
@@ -67,6 +72,9 @@ record RandomDescriptors(long id, Random random) {
     }
 
     private Object ofClass(Class<?> type, String name, int depth) {
+        if (omitted.containsKey(type)) {
+            return omitted.get(type);
+        }
         if (type.isEnum()) {
             return choose(Stream.of(type.getEnumConstants()));
         }
@@ -74,7 +82,8 @@ record RandomDescriptors(long id, Random random) {
             return ofClass(
                     choose(
                             Stream.of(type.getPermittedSubclasses())
-                                    .filter(each -> each != TypeDescriptor.ExtensionType.class)),
+                                    .filter(each -> each != TypeDescriptor.ExtensionType.class)
+                                    .filter(each -> !omitted.containsKey(each))),
                     name,
                     depth);
         }
