@@ -36,6 +36,11 @@ public final class Keys {
         return ranges;
     }
 
+    /// The keys of each index of a table, ascending. Unlike [#ofTable], they touch no region that ends where an index begins.
+    public static List<KeyRange> ofIndexes(TableDescriptor table) {
+        return prefixesOf(table).stream().sorted().map(KeyRange::prefix).toList();
+    }
+
     /// What the keys of a table begin with, for each index: [#INDEX_PREFIX_BYTES] long.
     public static List<ByteSlice> prefixesOf(TableDescriptor table) {
         List<ByteSlice> prefixes = new ArrayList<>();

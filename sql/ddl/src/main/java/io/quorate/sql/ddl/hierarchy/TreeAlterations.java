@@ -92,9 +92,9 @@ public final class TreeAlterations {
                             table);
             case AlterAction.SplitAt split -> tables.split(withRows(table), split, session);
             case AlterAction.Scatter _ -> tables.scatter(withRows(table), session);
-            case AlterAction.SplitAtBuckets _,
-                    AlterAction.SplitAtRandom _,
-                    AlterAction.TransferLeader _ ->
+            case AlterAction.TransferLeader transfer ->
+                    tables.transfer(withRows(table), transfer, session);
+            case AlterAction.SplitAtBuckets _, AlterAction.SplitAtRandom _ ->
                     alterAll(step, withRows(table));
             case AlterAction.SetTriggers set ->
                     new TriggerChanges(session).setState(set, current(table), only);

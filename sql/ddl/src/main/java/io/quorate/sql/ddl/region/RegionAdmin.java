@@ -183,7 +183,7 @@ public final class RegionAdmin {
         }
         for (TableDescriptor table : tables) {
             Map<NodeId, Integer> given = new HashMap<>();
-            for (RegionDescriptor region : regionsOf(Keys.ofTable(table))) {
+            for (RegionDescriptor region : regionsOf(Keys.ofIndexes(table))) {
                 if (!moves.containsKey(region.id())) {
                     NodeId target =
                             Collections.min(
@@ -195,6 +195,14 @@ public final class RegionAdmin {
             }
         }
         carryOut(List.copyOf(moves.values()), session);
+    }
+
+    /// Leaves the slices of the tables' groups to placement again. SCATTER of one member pins them all.
+    public void releaseSlices(List<TableDescriptor> tables, DdlSession session) {
+        for (ColocationGroup group : placement(session).groupsOf(tables)) {
+            dealSlices(group, session)
+                    .forEach(move -> ask(new Move(move.region(), Unpinned.ANYWHERE)));
+        }
     }
 
     /// A region that holds several slices goes with the first.
@@ -236,7 +244,7 @@ public final class RegionAdmin {
             @Nullable Long node,
             DdlSession session) {
         NodeId target = node == null ? Unpinned.ANYWHERE : member(node);
-        List<KeyRange> ranges = Keys.ofTable(table);
+        List<KeyRange> ranges = Keys.ofIndexes(table);
         if (key != null) {
             ByteSlice start = keyOf(table, key, session);
             ranges = List.of(new KeyRange(start, start.successor()));

@@ -111,13 +111,8 @@ public final class RegionListing {
         }
         return Hierarchy.withPartitions(table, schema).stream()
                 .filter(each -> !each.isPartitioned())
-                .flatMap(each -> indexesOf(each).stream())
+                .flatMap(each -> Keys.ofIndexes(each).stream())
                 .toList();
-    }
-
-    /// The table's own range begins before its first index, in a region that may hold nothing of it.
-    private static List<KeyRange> indexesOf(TableDescriptor table) {
-        return Keys.prefixesOf(table).stream().sorted().map(KeyRange::prefix).toList();
     }
 
     private static RegionStatus added(RegionStatus one, RegionStatus other) {

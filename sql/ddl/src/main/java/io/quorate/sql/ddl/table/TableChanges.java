@@ -110,8 +110,7 @@ public final class TableChanges {
             case AlterAction.SplitAtBuckets _ -> regions.splitAtBuckets(table);
             case AlterAction.SplitAtRandom split -> regions.splitAtRandom(table, split, session);
             case AlterAction.Scatter _ -> scatter(List.of(table), session);
-            case AlterAction.TransferLeader transfer ->
-                    regions.transfer(table, transfer.key(), transfer.node(), session);
+            case AlterAction.TransferLeader transfer -> transfer(List.of(table), transfer, session);
             case AlterAction.SetStorage(List<Option> options, _) ->
                     setStorage(
                             options,
@@ -168,6 +167,15 @@ public final class TableChanges {
     /// SCATTER for a table, or for all partitions of one.
     public void scatter(List<TableDescriptor> tables, DdlSession session) {
         regions.scatter(tables, session);
+    }
+
+    /// TRANSFER LEADER for a table, or for all partitions of one.
+    public void transfer(
+            List<TableDescriptor> tables, AlterAction.TransferLeader transfer, DdlSession session) {
+        tables.forEach(table -> regions.transfer(table, transfer.key(), transfer.node(), session));
+        if (transfer.key() == null && transfer.node() == null) {
+            regions.releaseSlices(tables, session);
+        }
     }
 
     /// The ALTER TYPE step for a table and those below it.

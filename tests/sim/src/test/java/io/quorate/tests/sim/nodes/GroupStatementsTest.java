@@ -186,6 +186,38 @@ class GroupStatementsTest extends SqlOnNodes {
         assertThat(sql(1, "SET ROLE ann", "ALTER INDEX by_day SPLIT AT (5)")).startsWith("42501");
     }
 
+    @Test
+    void movingATableLeavesTheSliceBeforeItAlone() {
+        createShop();
+        run(
+                1,
+                "CREATE TABLE later (id int PRIMARY KEY)",
+                "ALTER TABLE later SPLIT AT (1)",
+                "ALTER TABLE orders SPLIT AT (10), (20)",
+                "ALTER TABLE orders SCATTER",
+                "CREATE TABLE last (id int PRIMARY KEY)",
+                "ALTER TABLE last SPLIT AT (1)");
+        String leaders =
+                "SELECT table_name, slice, leader FROM quorate_internal.table_regions WHERE table_name <> '%s'";
+        for (String move : List.of("SCATTER", "TRANSFER LEADER TO 3")) {
+            for (String table : List.of("later", "last")) {
+                String before = sql(1, leaders.formatted(table));
+                run(1, "ALTER TABLE " + table + " " + move);
+                assertThat(sql(1, leaders.formatted(table))).as(move).isEqualTo(before);
+            }
+        }
+    }
+
+    @Test
+    void oneMemberReleasesTheSlicesThatItScattered() {
+        createShop();
+        run(1, "ALTER TABLE orders SPLIT AT (10)", "ALTER TABLE orders SCATTER");
+        String leaders = "SELECT count(DISTINCT leader) FROM quorate_internal.table_regions";
+        assertThat(sql(1, leaders)).isEqualTo("2");
+        run(1, "ALTER TABLE orders TRANSFER LEADER TO DEFAULT");
+        await("the leaders gather", () -> sql(1, leaders).equals("1"));
+    }
+
     /// The first key and the slice of each region.
     private List<String> regions(String table) {
         return sql(3, "SHOW REGIONS FROM TABLE " + table)
