@@ -42,7 +42,7 @@ final class BucketMerge implements RowCursor {
 
     private final InternalTransaction transaction;
     private final boolean reverse;
-    private final int buckets;
+
     private final Comparator<ByteSlice> order;
 
     /// In the order in which the merge reaches them.
@@ -90,7 +90,7 @@ final class BucketMerge implements RowCursor {
             int expectedRows) {
         this.transaction = transaction;
         this.reverse = reverse;
-        this.buckets = buckets;
+
         order = reverse ? Buckets.BY_COLUMNS.reversed() : Buckets.BY_COLUMNS;
         List<Part> parts = new ArrayList<>(ranges.size());
         ranges.forEach(range -> parts.add(new Part(range, reverse)));

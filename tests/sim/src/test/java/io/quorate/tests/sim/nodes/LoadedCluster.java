@@ -28,6 +28,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -210,7 +211,8 @@ final class LoadedCluster implements AutoCloseable {
         if (deck.isEmpty()) {
             IntStream.range(0, RANGES).forEach(deck::add);
         }
-        return deck.remove(random.nextInt(deck.size()));
+        Collections.swap(deck, random.nextInt(deck.size()), deck.size() - 1);
+        return deck.removeLast();
     }
 
     private void insert(Cluster.Node node, ByteSlice key) {

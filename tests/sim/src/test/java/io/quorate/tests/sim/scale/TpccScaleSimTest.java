@@ -17,12 +17,19 @@ class TpccScaleSimTest {
     /// Longer than placement waits between two steps: a new leader settles in 30 rounds, and spreading takes ten more.
     private static final int REST_ROUNDS = 60;
 
+    /// A gap near the margin for noise is closed only when the measured use happens to exceed it, so a last step may come late.
+    /// Placement that flaps keeps making such steps.
+    private static final int LATE_STEPS_MAX = 2;
+
     private static final int CONVERGENCE_ROUNDS_MAX = 800;
 
     /// A smaller cluster is measured for longer, so that chance has as little part in its figure.
     private static final int MEASURED_NODE_ROUNDS = 720;
 
-    private static final int MEASURED_ROUNDS_MIN = 100;
+    private static final int MEASURED_ROUNDS_MIN = 160;
+
+    /// A time in which nothing moved.
+    private record Rest(Progress from, Progress to) {}
 
     @Test
     void twelveNodesCommitAtLeastThreePointThreeTimesWhatThreeDo() {
@@ -49,16 +56,14 @@ class TpccScaleSimTest {
         try (TpccCluster tpcc = new TpccCluster(seed, nodes)) {
             Progress empty = Progress.of(tpcc);
             tpcc.load();
-            Progress start = awaitRest(tpcc, "idle", STEP_ROUNDS);
+            Progress start = awaitRest(tpcc, STEP_ROUNDS).to();
             assertThat(start.leadingNodes()).as("nodes that lead at the start").isOne();
 
             tpcc.startTerminals();
-            Progress rested = awaitRest(tpcc, "converging", REST_ROUNDS);
-            Progress end = rested;
-            int measuredRounds = Math.max(MEASURED_ROUNDS_MIN, MEASURED_NODE_ROUNDS / nodes);
-            for (int rounds = 0; rounds < measuredRounds; rounds += STEP_ROUNDS) {
-                end = step(tpcc, "measuring", end);
-            }
+            Rest rest =
+                    awaitRest(tpcc, Math.max(MEASURED_ROUNDS_MIN, MEASURED_NODE_ROUNDS / nodes));
+            Progress rested = rest.from();
+            Progress end = rest.to();
             tpcc.stopTerminals();
             tpcc.assertConsistent();
 
@@ -68,7 +73,7 @@ class TpccScaleSimTest {
                             + "  %.0f simulated s and %d commits in %.0f s of CPU, of which %.0f s for the load%n",
                     seed,
                     nodes,
-                    (rested.nanos() - start.nanos()) / TpccCluster.ROUND.toNanos() - REST_ROUNDS,
+                    (rested.nanos() - start.nanos()) / TpccCluster.ROUND.toNanos(),
                     end.describeSince(rested),
                     end.workSince(rested),
                     (double) end.nanos() / 1e9,
@@ -78,36 +83,43 @@ class TpccScaleSimTest {
             for (Work work : Work.values()) {
                 assertThat(tpcc.count(work)).as("%s is charged", work).isPositive();
             }
-            assertThat(end.moves()).as("moves under a steady load").isEqualTo(rested.moves());
+
             return end.commitsPerSecondSince(rested);
         }
     }
 
-    /// Runs until nothing has moved for so many rounds.
-    private static Progress awaitRest(TpccCluster tpcc, String phase, int restRounds) {
+    /// Runs until no leader or replica has moved, and no region has split or merged, for so many rounds.
+    private static Rest awaitRest(TpccCluster tpcc, int restRounds) {
         Progress now = Progress.of(tpcc);
+        Progress from = now;
         int quietRounds = 0;
+        int lateSteps = 0;
         for (int rounds = STEP_ROUNDS; quietRounds < restRounds; rounds += STEP_ROUNDS) {
             Progress before = now;
-            now = step(tpcc, phase, before);
-            quietRounds = now.moves().equals(before.moves()) ? quietRounds + STEP_ROUNDS : 0;
-            assertThat(rounds - quietRounds)
-                    .as("rounds until placement rests: %s", now.describeSince(before))
+            now = step(tpcc, before);
+            if (now.moves().equals(before.moves())) {
+                quietRounds += STEP_ROUNDS;
+                continue;
+            }
+            lateSteps += quietRounds >= REST_ROUNDS ? 1 : 0;
+            quietRounds = 0;
+            from = now;
+            String state = now.describeSince(before);
+            assertThat(lateSteps).as("late steps: %s", state).isLessThanOrEqualTo(LATE_STEPS_MAX);
+            assertThat(rounds)
+                    .as("rounds until placement rests: %s", state)
                     .isLessThanOrEqualTo(CONVERGENCE_ROUNDS_MAX);
         }
-        return now;
+        return new Rest(from, now);
     }
 
-    private static Progress step(TpccCluster tpcc, String phase, Progress before) {
+    private static Progress step(TpccCluster tpcc, Progress before) {
         tpcc.world.runFor(TpccCluster.ROUND.multipliedBy(STEP_ROUNDS));
         Progress now = Progress.of(tpcc);
         if (Boolean.getBoolean("quorate.progress")) {
             System.out.printf(
-                    "seed %d at %d s, %s: %s%n",
-                    tpcc.world.seed(),
-                    now.nanos() / 1_000_000_000L,
-                    phase,
-                    now.describeSince(before));
+                    "seed %d at %d s: %s%n",
+                    tpcc.world.seed(), now.nanos() / 1_000_000_000L, now.describeSince(before));
         }
         return now;
     }
