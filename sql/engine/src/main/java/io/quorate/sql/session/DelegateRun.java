@@ -72,6 +72,10 @@ final class DelegateRun {
     /// After this long the gateway may have gone on without the answer.
     private static final long LATE_NANOS = ForwardWire.CALL_NANOS * 3 / 4;
 
+    /// A commit that is still being refused then, as by full disks, is given up in time for the answer. Without one the gateway has
+    /// to resolve the receipt, which needs a write too.
+    private static final long COMMIT_NANOS = ForwardWire.CALL_NANOS * 7 / 8;
+
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final Clock clock;
@@ -390,7 +394,10 @@ final class DelegateRun {
             if (writes) {
                 running.putReceipt(ForwardWire.encode(reply(success, null, Timestamp.ZERO)));
             }
-            parts.attend(parts.runner()::commit);
+            parts.attend(() -> {
+                parts.cancels().limit(Math.max(1, arrivedNanos + COMMIT_NANOS - clock.nanos()));
+                return parts.runner().commit();
+            });
             // The commit may have corrected the route.
             return reply(success, null, running.unusedTimestamp());
         } catch (QuorateException error) {
