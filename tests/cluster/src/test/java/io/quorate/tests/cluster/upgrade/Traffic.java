@@ -62,6 +62,7 @@ final class Traffic {
         onEachNode("bulk writes", this::bulkWrites);
         // Once, since it leaves dozens of regions that a rebuilt node has to get.
         onFirstNodes(1, "large statements", this::largeStatements);
+        onEachNode("tenants", (a, b) -> tenants(a, b, clusterVersion));
         onEachNode("roles and databases", this::rolesAndDatabases);
         onEachNode("definitions", this::definitions);
         onEachNode("earlier definitions", this::earlierDefinitions);
@@ -273,6 +274,39 @@ final class Traffic {
         assertThat(b.value("SELECT count(*) FROM %s WHERE length(body) = 5".formatted(table)))
                 .isEqualTo("11000");
         b.run("ADMIN CHECK TABLE " + table, "DROP TABLE " + table);
+    }
+
+    /// Forwarded changes with receipts, and commits over several regions of one node. From version 4 the tables form a group.
+    private void tenants(Client a, Client b, int clusterVersion) throws SQLException {
+        String name = newName();
+        a.run(
+                "CREATE TABLE %s (id int PRIMARY KEY, orders int)".formatted(name),
+                "CREATE TABLE %1$s_order (tenant int REFERENCES %1$s, id int, PRIMARY KEY (tenant, id))"
+                        .formatted(name),
+                "INSERT INTO %s VALUES (1, 0), (2, 0)".formatted(name),
+                "ALTER TABLE %s SPLIT AT (2)".formatted(name),
+                "ALTER TABLE %s SCATTER".formatted(name));
+        for (int id = 0; id < 6; id++) {
+            int tenant = 1 + id % 2;
+            b.run("INSERT INTO %s_order VALUES (%d, %d)".formatted(name, tenant, id));
+            a.run(
+                    "BEGIN",
+                    "SELECT orders FROM %s WHERE id = %d FOR UPDATE".formatted(name, tenant),
+                    "UPDATE %s SET orders = orders + 2 WHERE id = %d".formatted(name, tenant),
+                    "INSERT INTO %s_order VALUES (%d, %d)".formatted(name, tenant, 10 + id),
+                    "COMMIT");
+        }
+        assertThat(
+                        b.value(
+                                "SELECT sum(orders) || ' ' || (SELECT count(*) FROM %1$s_order) FROM %1$s"
+                                        .formatted(name)))
+                .isEqualTo("12 12");
+        if (ClusterFeature.HASH_SHARDING.isActiveAt(clusterVersion)) {
+            a.run("CREATE INDEX ON %s_order (id) WITH (hash_buckets = 4)".formatted(name));
+        }
+        b.run(
+                "ADMIN CHECK TABLE %s_order".formatted(name),
+                "DROP TABLE %1$s_order, %1$s".formatted(name));
     }
 
     private void rolesAndDatabases(Client a, Client b) throws SQLException {
