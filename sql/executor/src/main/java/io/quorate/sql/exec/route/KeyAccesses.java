@@ -204,14 +204,14 @@ final class KeyAccesses {
         }
     }
 
-    /// @param sources for each column of the index, the one whose value it gets
+    /// @param sources for each column of the index, the one whose value it gets; included columns may follow
     private static Access keyOf(
             TableRows rows,
             IndexDescriptor index,
             List<ColumnDescriptor> sources,
             Function<ColumnDescriptor, @Nullable Expr> values) {
         List<List<Constraint>> columns = new ArrayList<>();
-        for (ColumnDescriptor source : sources) {
+        for (ColumnDescriptor source : sources.subList(0, index.columnIds().size())) {
             Expr value = values.apply(source);
             if (value == null
                     || !KeyBracket.supports(rows.typeOf(index, columns.size()), value.type())) {

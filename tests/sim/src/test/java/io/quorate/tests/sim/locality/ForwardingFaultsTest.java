@@ -270,6 +270,7 @@ class ForwardingFaultsTest {
         other.run(
                 "CREATE TABLE moods (mood mood, day date, tags int[], note text, PRIMARY KEY (mood, day))");
         other.run("CREATE UNIQUE INDEX ON moods (lower(note))");
+        other.run("CREATE UNIQUE INDEX ON moods (note) INCLUDE (day)");
         other.run("CREATE INDEX ON moods USING gin (tags)");
         other.run("CREATE INDEX ON moods (day, note) WITH (hash_buckets = 4)");
         other.run(
