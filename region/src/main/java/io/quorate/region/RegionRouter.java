@@ -47,6 +47,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -184,6 +185,11 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
     @Override
     public @Nullable RegionLocation knownRoute(ByteSlice key) {
         return finder.findWithoutWaiting(key);
+    }
+
+    /// As [RegionFinder#replaceLeaders].
+    void replaceLeaders(Set<NodeId> silent) {
+        finder.replaceLeaders(silent);
     }
 
     @Override

@@ -103,6 +103,23 @@ public final class RegionFinder {
                         });
     }
 
+    /// Replaces cached leaders that do not answer by their successors, as far as this node's replicas know them. The next request
+    /// would otherwise wait for its timeout.
+    public void replaceLeaders(Set<NodeId> silent) {
+        if (local == null || silent.isEmpty()) {
+            return;
+        }
+        for (RegionLocation route : cache.overlapping(KeyRange.ALL, Integer.MAX_VALUE)) {
+            if (route.leader() != null && silent.contains(route.leader())) {
+                for (RegionLocation here : local.locate(route.region().range())) {
+                    if (here.leader() != null && !silent.contains(here.leader())) {
+                        cache.learnLeader(here.region(), here.leader());
+                    }
+                }
+            }
+        }
+    }
+
     /// As [#repair], on the caller's thread.
     void refresh(ByteSlice key, RegionDescriptor stale) {
         search(
