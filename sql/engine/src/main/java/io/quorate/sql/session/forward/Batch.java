@@ -108,11 +108,13 @@ final class Batch {
                                         nested.changedIn(schema)));
     }
 
+    /// A contended table is left to the gateway's own run, so that the lock's host is asked only once.
     private boolean tryLock(List<NestedTables.Lock> wanted) {
+        SessionLocks locks = transactions.locks();
         for (NestedTables.Lock lock : wanted) {
-            if (!transactions
-                    .locks()
-                    .tryLock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION)) {
+            if ((!locks.holds(lock.tag(), lock.mode())
+                            && locks.isContended(lock.tag(), lock.mode()))
+                    || !locks.tryLock(lock.tag(), lock.mode(), SessionLocks.Scope.TRANSACTION)) {
                 return false;
             }
         }
