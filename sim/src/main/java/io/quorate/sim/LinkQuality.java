@@ -1,5 +1,7 @@
 package io.quorate.sim;
 
+import java.time.Duration;
+
 /// How well messages travel from one machine to another.
 ///
 /// @param latencyNanosMin the least a message takes
@@ -21,6 +23,13 @@ public record LinkQuality(
     /// Losses, doubles and stalls, more than any network one would keep.
     public static final LinkQuality BAD =
             new LinkQuality(50_000, 20_000_000, 0.1, 0.1, 0.02, 3_000_000_000L);
+
+    /// A good link with this much more latency.
+    public static LinkQuality delayed(Duration delay) {
+        long nanos = delay.toNanos();
+        return new LinkQuality(
+                GOOD.latencyNanosMin + nanos, GOOD.latencyNanosMax + nanos, 0, 0, 0, 0);
+    }
 
     long drawLatencyNanos(SimRandom random) {
         return random.chance(stallProbability)

@@ -89,6 +89,7 @@ final class MountedDisk implements Disk {
         if (scheduler.onSimThread()) {
             DiskSpeed speed = machine.diskSpeed();
             tasks.sleepNanos(random.between(speed.syncNanosMin(), speed.syncNanosMax()));
+            machine.awaitDisk();
         }
     }
 

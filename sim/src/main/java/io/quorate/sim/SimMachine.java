@@ -3,8 +3,11 @@ package io.quorate.sim;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.sim.scheduler.Incarnation;
+import io.quorate.sim.scheduler.Timers;
 import io.quorate.sim.scheduler.Trace.Kind;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// A machine of the world: a disk and clocks that last, and one life after the other of what runs on
@@ -21,6 +24,15 @@ public final class SimMachine {
     private @Nullable SimNode code;
     private @Nullable SimEnv env;
     private int lives;
+    private boolean paused;
+
+    /// Completes when the disk's stall ends; null without a stall.
+    private @Nullable Promise<Boolean> stall;
+
+    /// The throttle's next switch between stopping and running; null without a throttle.
+    private Timers.@Nullable Timer throttle;
+
+    private boolean stoppedByThrottle;
 
     SimMachine(SimWorld world, NodeId node) {
         this.world = world;
@@ -62,12 +74,44 @@ public final class SimMachine {
         diskSpeed = speed;
     }
 
+    /// No sync returns until [#resumeDisk], also after a restart.
+    public void stallDisk() {
+        if (stall == null) {
+            stall = new Promise<>();
+        }
+    }
+
+    public void resumeDisk() {
+        if (stall != null) {
+            stall.complete(true);
+            stall = null;
+        }
+    }
+
+    /// Makes a slow node, as a CPU quota does: all threads stop and run in turns until [#unthrottle], also after a restart.
+    public void throttle(Duration stopped, Duration running) {
+        Check.that(
+                stopped.isPositive() && running.isPositive(),
+                "both phases of a throttle take time");
+        unthrottle();
+        switchThrottle(stopped, running);
+    }
+
+    public void unthrottle() {
+        if (throttle != null) {
+            throttle.cancel();
+            throttle = null;
+        }
+        stoppedByThrottle = false;
+        stopOrRun();
+    }
+
     public boolean up() {
         return env != null;
     }
 
     public boolean paused() {
-        return env != null && env.incarnation().paused();
+        return paused;
     }
 
     /// What the running life sees; the machine must be up.
@@ -112,15 +156,17 @@ public final class SimMachine {
 
     /// Stops all threads until [#resume], as SIGSTOP does. Its clocks go on.
     public void pause() {
-        SimEnv running = Check.present(env, "a machine that pauses is up");
+        Check.that(up(), "a machine that pauses is up");
         traced(Kind.PAUSE, 1);
-        world.scheduler().pause(running.incarnation());
+        paused = true;
+        stopOrRun();
     }
 
     public void resume() {
-        SimEnv running = Check.present(env, "a machine that goes on is up");
+        Check.that(up(), "a machine that goes on is up");
         traced(Kind.PAUSE, 0);
-        world.scheduler().resume(running.incarnation());
+        paused = false;
+        stopOrRun();
     }
 
     /// The node stopped itself.
@@ -129,9 +175,34 @@ public final class SimMachine {
         losePower();
     }
 
+    /// Blocks the calling thread while the disk is stalled.
+    void awaitDisk() {
+        if (stall != null) {
+            stall.await();
+        }
+    }
+
+    private void switchThrottle(Duration phase, Duration nextPhase) {
+        stoppedByThrottle = !stoppedByThrottle;
+        stopOrRun();
+        throttle = world.scheduler().after(phase.toNanos(), () -> switchThrottle(nextPhase, phase));
+    }
+
+    private void stopOrRun() {
+        if (env == null) {
+            return;
+        }
+        if (paused || stoppedByThrottle) {
+            world.scheduler().pause(env.incarnation());
+        } else {
+            world.scheduler().resume(env.incarnation());
+        }
+    }
+
     private void crash() {
         SimEnv dying = Check.present(env, "a machine that crashes is up");
         env = null;
+        paused = false;
         traced(Kind.CRASH, lives);
         world.network().disconnect(dying.port());
         world.scheduler().kill(dying.incarnation());

@@ -10,6 +10,7 @@ import io.quorate.common.env.Priority;
 import io.quorate.sim.scheduler.Scheduler;
 import io.quorate.sim.scheduler.Trace;
 import io.quorate.sim.scheduler.Trace.Kind;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -66,6 +67,12 @@ public final class SimNetwork {
     /// One direction of one link is this good from now on, until [#heal].
     public void quality(NodeId from, NodeId to, LinkQuality newQuality) {
         qualities.put(new Link(from, to), newQuality);
+    }
+
+    /// Delays both directions of a link, until [#heal].
+    public void delay(NodeId one, NodeId other, Duration eachWay) {
+        quality(one, other, LinkQuality.delayed(eachWay));
+        quality(other, one, LinkQuality.delayed(eachWay));
     }
 
     /// Limits each direction of every link from now on; 0, the default, is no limit.
