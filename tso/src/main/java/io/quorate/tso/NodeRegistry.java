@@ -1,5 +1,9 @@
 package io.quorate.tso;
 
+import io.quorate.tso.nodes.VersionHold;
+import io.quorate.tso.internal.ClusterUpgrade;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
@@ -26,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One node's access to the replicated cluster map.
-public final class NodeRegistry implements ClusterNodes, AutoCloseable {
+public final class NodeRegistry implements ClusterNodes, ClusterUpgrade, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeRegistry.class);
     private static final long UPDATE_WAIT_NANOS = 5_000_000_000L;
 
@@ -35,6 +39,9 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
     private final NodeDirectory directory;
     private final OracleChannel channel;
     private volatile boolean closed;
+
+/// Null until the node registers.
+private volatile @Nullable VersionHold hold;
 
     NodeRegistry(Env env, RaftStore store, NodeDirectory directory, OracleChannel channel) {
         this.env = env;
@@ -49,21 +56,24 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
     /// A member with a new release or address waits a few seconds at most. Its record may raise the cluster version, and its
     /// first clients should find that done.
     public void register(NodeRecord self) {
+hold = new VersionHold(env, self, this, this::registerOnce);
         ClusterMap map = directory.map();
         NodeRecord known = map.nodes().get(self.id());
         if (!map.isReplicated() || known == null || !known.isMember()) {
-            registerPatiently(self);
-        } else if (!known.withState(self.state()).equals(self)) {
+            registerPatiently(); } else if (!known.withState(self.state()).equals(hold().record())) {
             Promise<Boolean> ended = new Promise<>();
             env.tasks()
                     .start(
                             "register",
                             () -> {
-                                update(self);
+                                update();
                                 ended.complete(true);
                             });
             ended.await(env, UPDATE_WAIT_NANOS);
         }
+if (hold().isHeld()) {
+log.warn("the upgrade is held until ADMIN UPGRADE CLUSTER confirms it node={} version={}", self.id(), hold().record().versions().newest());
+}
     }
 
     /// Gives a new node its id. It becomes a member when it registers.
@@ -145,25 +155,31 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
         change(new NodeChange.Recommission(node));
     }
 
-    /// Gives up a registration that is still waiting for the oracle.
+    @Override
+public Set<NodeId> holdersAmong(List<NodeId> nodes) { return hold().holdersAmong(nodes); }
+
+@Override
+public boolean confirmUpgrade() { return hold().confirm(); }
+
+/// Gives up a registration that is still waiting for the oracle.
     @Override
     public void close() {
         closed = true;
     }
 
-    /// A refusal comes of a newer map, of which the directory's listeners hear.
-    private void update(NodeRecord self) {
-        try {
-            registerPatiently(self);
+    private VersionHold hold() { return Check.present(hold, "a node registers before it serves"); }
+
+/// A refusal comes of a newer map, of which the directory's listeners hear.
+    private void update() { try { registerPatiently();
         } catch (QuorateException refused) {
             log.error("registration refused reason=\"{}\"", refused.message());
         }
     }
 
-    private void registerPatiently(NodeRecord self) {
+    private void registerPatiently() {
         while (!closed) {
             try {
-                change(new NodeChange.Register(self, seed(self.versions())));
+                registerWithHold();
                 return;
             } catch (QuorateException e) {
                 if (e.code() != ErrorCode.CANNOT_CONNECT_NOW) {
@@ -174,7 +190,18 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
         }
     }
 
-    /// The first map of the cluster. Its first nodes all run one release, so it starts at that release's newest version
+    /// A node that was down or lost its disk may hold a version that the cluster has left. The current map ends that hold.
+private void registerWithHold() {
+NodeRecord self = hold().record();
+try { registerOnce(self); } catch (QuorateException refused) {
+if (refused.code() == ErrorCode.CANNOT_CONNECT_NOW || currentMap().version() <= self.versions().newest()) { throw refused; }
+registerOnce(hold().record());
+}
+}
+
+private void registerOnce(NodeRecord self) { change(new NodeChange.Register(self, seed(self.versions()))); }
+
+/// The first map of the cluster. Its first nodes all run one release, so it starts at that release's newest version
     /// without waiting for them to register.
     private ClusterMap seed(VersionRange release) {
         ClusterMap map = directory.map();

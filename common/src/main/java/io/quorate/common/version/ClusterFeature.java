@@ -130,6 +130,6 @@ public enum ClusterFeature {
         return new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         subject + " needs cluster version " + since)
-                .withHint("Upgrade all nodes first.");
+                .withHint("Upgrade all nodes first. Confirm a held upgrade with ADMIN UPGRADE CLUSTER.");
     }
 }

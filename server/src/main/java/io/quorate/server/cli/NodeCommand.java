@@ -44,6 +44,7 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin private SecurityOptions security = new SecurityOptions();
     @Mixin private MonitoringOptions monitoring = new MonitoringOptions();
     @Mixin private ScheduleOptions backups = new ScheduleOptions();
+@Mixin private UpgradeOptions upgrade = new UpgradeOptions();
 
     @SuppressWarnings("UnusedVariable") // Configuration reads it before the others are parsed.
     @Mixin
@@ -145,6 +146,7 @@ final class NodeCommand implements Callable<Integer> {
         NodeIdentity.Flags flags = flags(named, peerAddress);
         List<Integer> ownPorts = List.of(pgPort, peerAddress.getPort());
         monitoring.check(1, ownPorts);
+upgrade.check();
         security.load();
         backups.load();
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
@@ -163,7 +165,8 @@ final class NodeCommand implements Callable<Integer> {
         NodeIdentity.Found found =
                 new NodeIdentity(data.toAbsolutePath(), networkId, flags, security.peerTls())
                         .find();
-        NodeId self = found.self().id();
+        upgrade.store(data.toAbsolutePath());
+NodeId self = found.self().id();
         Turns turns = Turns.withScheduler();
         TcpNetwork network =
                 new TcpNetwork(

@@ -40,6 +40,7 @@ final class StartCommand implements Callable<Integer> {
     @Mixin private SecurityOptions security = new SecurityOptions();
     @Mixin private MonitoringOptions monitoring = new MonitoringOptions();
     @Mixin private ScheduleOptions backups = new ScheduleOptions();
+@Mixin private UpgradeOptions upgrade = new UpgradeOptions();
 
     @SuppressWarnings("UnusedVariable") // Configuration reads it before the others are parsed.
     @Mixin
@@ -77,6 +78,8 @@ final class StartCommand implements Callable<Integer> {
         monitoring.check(nodes, exactPorts());
         security.load();
         backups.load();
+upgrade.check();
+for (int node = 1; node <= nodes; node++) { upgrade.store(data.toAbsolutePath().resolve("n" + node)); }
         LocalCluster cluster =
                 LocalCluster.start(
                         nodes,

@@ -1,5 +1,7 @@
 package io.quorate.sql.session.utility;
 
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.tso.internal.ClusterUpgrade;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
@@ -115,8 +117,7 @@ final class NodeStatements {
     }
 
     /// Returns once the node has begun. Needs no majority.
-    String drain(UtilityStatement.DrainNode drain) {
-        requireOwnTransaction();
+    String drain(UtilityStatement.DrainNode drain) { requireOwnTransaction("ALTER NODE");
         NodeRecord node =
                 drain.node() < 1 ? null : membership().map().nodes().get(new NodeId(drain.node()));
         if (node == null || !node.isMember()) {
@@ -150,8 +151,7 @@ final class NodeStatements {
                 .withHint("SHOW NODES has its state.");
     }
 
-    String alter(UtilityStatement.AlterNode alter) {
-        requireOwnTransaction();
+    String alter(UtilityStatement.AlterNode alter) { requireOwnTransaction("ALTER NODE");
         ClusterNodes membership = membership();
         if (alter.node() < 1
                 || !membership.currentMap().nodes().containsKey(new NodeId(alter.node()))) {
@@ -166,16 +166,27 @@ final class NodeStatements {
         return "ALTER NODE";
     }
 
-    private void requireOwnTransaction() {
+    /// Confirms a held upgrade.
+String upgradeCluster(SessionScope session) {
+String command = "ADMIN UPGRADE CLUSTER";
+requireOwnTransaction(command);
+ClusterUpgrade upgrade = ClusterUpgrade.of(meta);
+if (upgrade == null || !upgrade.confirmUpgrade()) {
+session.warn("01000", "the cluster is already at version " + env.clusterVersion());
+}
+return command;
+}
+
+private void requireOwnTransaction(String command) {
         if (block.isExplicit()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,
-                    "ALTER NODE cannot run inside a transaction block");
+                    command + " cannot run inside a transaction block");
         }
         if (active.isReadOnly()) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                    "cannot execute ALTER NODE in a read-only transaction");
+                    "cannot execute " + command + " in a read-only transaction");
         }
     }
 

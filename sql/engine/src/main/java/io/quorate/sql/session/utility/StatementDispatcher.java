@@ -336,7 +336,8 @@ public final class StatementDispatcher implements ClientStatements {
                                     services.jobs().registry(), session.principal(), cancel.job()));
             case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));
             case UtilityStatement.DrainNode drain -> done(nodes.drain(drain));
-            case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
+            case UtilityStatement.UpgradeCluster _ -> done(nodes.upgradeCluster(session));
+case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
             case UtilityStatement.Do code -> done(runBlock(code, context));
             case UtilityStatement.Call call -> calls.run(call, handle, values, context);
             case Statement.Unsupported other ->

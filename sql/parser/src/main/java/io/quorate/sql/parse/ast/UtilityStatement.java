@@ -186,6 +186,9 @@ public sealed interface UtilityStatement extends Statement {
     /// `ADMIN UPGRADE CATALOG`.
     record UpgradeCatalog(int position) implements UtilityStatement {}
 
-    /// `ADMIN UPGRADE PARTITIONS`.
+    /// `ADMIN UPGRADE CLUSTER`.
+record UpgradeCluster(int position) implements UtilityStatement {}
+
+/// `ADMIN UPGRADE PARTITIONS`.
     record UpgradePartitions(int position) implements UtilityStatement {}
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Upgrades three node processes of an earlier [Release] one by one, as docs/cluster.md describes. A [Workload]
+/// Upgrades three node processes of an earlier [Release] one by one, as docs/upgrading.md describes. A [Workload]
 /// writes throughout, and each mix of releases serves all of [Traffic].
 @EnabledIf("isAskedFor")
 final class RollingUpgradeTest {
@@ -55,16 +55,16 @@ final class RollingUpgradeTest {
     }
 
     @Test
-    void nodesOf030ServeWithNewOnesUntilTheVersionRises() throws Exception {
-        upgradeFrom(Release.V0_3_0);
+    void nodesOf030ServeWithNewOnesUntilTheUpgradeIsConfirmed() throws Exception {
+        upgradeFrom(Release.V0_3_0, true);
     }
 
     @Test
     void nodesOf020ServeWithNewOnesUntilTheVersionRises() throws Exception {
-        upgradeFrom(Release.V0_2_0);
+        upgradeFrom(Release.V0_2_0, false);
     }
 
-    private void upgradeFrom(Release release) throws Exception {
+    private void upgradeFrom(Release release, boolean holds) throws Exception {
         assumeTrue(release.isAskedFor());
         String old = release.classPath();
         int from = release.clusterVersion();
@@ -98,9 +98,12 @@ final class RollingUpgradeTest {
             restart(1, old);
             serves(traffic, workload, from, to, from);
 
-            restart(1, NEW);
-            restart(3, NEW);
-            serves(traffic, workload, to, to, to);
+            if (holds) {
+holdGoBackAndConfirm(release, traffic, workload);
+} else {
+restart(1, NEW); restart(3, NEW);
+}
+serves(traffic, workload, to, to, to);
             workload.stop();
             workload.check(cluster.url(3));
         } catch (AssertionError | SQLException failure) {
@@ -117,7 +120,32 @@ final class RollingUpgradeTest {
         assertThat(cluster.said(2)).contains("the cluster runs at version " + to);
     }
 
-    /// @param newest the newest cluster version of each node's release
+    /// Begins with only node 2 upgraded, which has no hold.
+private void holdGoBackAndConfirm(Release release, Traffic traffic, Workload workload) throws Exception {
+int from = release.clusterVersion();
+restart(1, NEW, "--hold-version", "" + from);
+assertThat(confirm()).as("with an old node").isEqualTo("55000");
+restart(3, NEW, "--hold-version", "" + from);
+serves(traffic, workload, from, VersionRange.SUPPORTED.newest(), from);
+
+for (int node : NODES) { restart(node, release.classPath()); }
+serves(traffic, workload, from, from, from);
+
+// The directories remember their holds.
+for (int node : NODES) { restart(node, NEW); }
+assertThat(nodes(cluster.url(2), "cluster_version")).containsOnly("" + from);
+assertThat(confirm()).isEmpty();
+}
+
+/// The SQLSTATE of a refusal, or an empty text.
+private String confirm() {
+try (Client client = new Client(cluster.url(2))) {
+client.run("ADMIN UPGRADE CLUSTER");
+return "";
+} catch (SQLException refused) { return refused.getSQLState(); }
+}
+
+/// @param newest the newest cluster version that each node allows
     private void serves(Traffic traffic, Workload workload, int... newest) {
         int version = IntStream.of(newest).min().orElseThrow();
         List<String> releases = IntStream.of(newest).mapToObj(String::valueOf).toList();
@@ -153,9 +181,7 @@ final class RollingUpgradeTest {
         }
     }
 
-    private void restart(int node, String release) throws IOException {
-        stop(node);
-        start(node, release);
+    private void restart(int node, String release, String... options) throws IOException { stop(node); start(node, release, options);
         awaitLive(node);
     }
 
@@ -170,15 +196,12 @@ final class RollingUpgradeTest {
                 () -> Sql.votes(cluster.url(node)) >= Sql.votes(other));
     }
 
-    private void start(int node, String release) throws IOException {
+    private void start(int node, String release, String... options) throws IOException {
         String peers =
                 NODES.stream()
                         .map(peer -> peer + "=" + cluster.address(peer))
                         .collect(Collectors.joining(","));
-        cluster.startFrom(
-                release,
-                node,
-                "--id",
+        Stream<String> usual = Stream.of("--id",
                 "" + node,
                 "--peers",
                 peers,
@@ -186,6 +209,7 @@ final class RollingUpgradeTest {
                 "256kB",
                 "--region-merge-after",
                 "2s");
+cluster.startFrom(release, node, Stream.concat(usual, Stream.of(options)).toArray(String[]::new));
     }
 
     private void stop(int node) {
