@@ -15,6 +15,7 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.internal.DrainWire;
+import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.replication.ReplicationSession;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -205,21 +206,39 @@ final class PgConnection implements Client {
 
     private @Nullable Session openSession(FrontendMessage.Startup startup) {
         String user = startup.parameters().getOrDefault("user", "");
+        String database = startup.parameters().getOrDefault("database", "");
+        LoginLog.Attempt attempt =
+                new LoginLog.Attempt("sql", user, database.isEmpty() ? user : database, address());
+        try {
+            Session session = logIn(startup, user, attempt.database());
+            if (session != null && engine instanceof LoginLog.Source source) {
+                source.loginLog().accepted(attempt, session.processId());
+            }
+            return session;
+        } catch (QuorateException refused) {
+            if (engine instanceof LoginLog.Source source) {
+                source.loginLog().refused(attempt, refused.code());
+            }
+            reply.error("FATAL", refused);
+            return null;
+        }
+    }
+
+    /// Null if the client has left. Throws what it is refused with.
+    private @Nullable Session logIn(FrontendMessage.Startup startup, String user, String database) {
         if (user.isEmpty()) {
-            reply.fatal(
+            throw new QuorateException(
                     ErrorCode.INVALID_AUTHORIZATION_SPECIFICATION,
                     "no PostgreSQL user name specified in startup packet");
-            return null;
         }
         // Set before the phase is read, so that a drain either counts this connection or refuses
         // it.
         isDrainable =
                 !DrainWire.ADMIN_APPLICATION.equals(startup.parameters().get("application_name"));
         if (drainPhase() != ConnectionDrain.Phase.SERVING) {
-            reply.fatal(ErrorCode.CANNOT_CONNECT_NOW, "the node is draining");
-            return null;
+            throw new QuorateException(ErrorCode.CANNOT_CONNECT_NOW, "the node is draining");
         }
-        String database = startup.parameters().getOrDefault("database", "");
+
         Map<String, String> settings = new LinkedHashMap<>();
         startup.parameters()
                 .forEach((name, value) -> {
@@ -232,20 +251,15 @@ final class PgConnection implements Client {
         if (startup.minor() > 0 || !unknown.isEmpty()) {
             reply.negotiateProtocol(unknown);
         }
-        try {
-            if (!authentication.run(user, reply)) {
-                return null;
-            }
-            settings.putAll(StartupOptions.parse(startup.parameters().get("options")));
-            if (ReplicationSession.LOGICAL.equals(
-                    startup.parameters().get(ReplicationSession.SETTING))) {
-                settings.put(ReplicationSession.SETTING, ReplicationSession.LOGICAL);
-            }
-            return engine.open(user, database.isEmpty() ? user : database, settings, this);
-        } catch (QuorateException refused) {
-            reply.error("FATAL", refused);
+        if (!authentication.run(user, reply)) {
             return null;
         }
+        settings.putAll(StartupOptions.parse(startup.parameters().get("options")));
+        if (ReplicationSession.LOGICAL.equals(
+                startup.parameters().get(ReplicationSession.SETTING))) {
+            settings.put(ReplicationSession.SETTING, ReplicationSession.LOGICAL);
+        }
+        return engine.open(user, database, settings, this);
     }
 
     private Map<String, String> greet(FrontendMessage.Startup startup, Session session) {

@@ -1,9 +1,5 @@
 package io.quorate.tso;
 
-import io.quorate.tso.nodes.VersionHold;
-import io.quorate.tso.internal.ClusterUpgrade;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
@@ -19,13 +15,17 @@ import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.tso.api.ClusterNodes;
+import io.quorate.tso.internal.ClusterUpgrade;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
+import io.quorate.tso.nodes.VersionHold;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,8 +40,8 @@ public final class NodeRegistry implements ClusterNodes, ClusterUpgrade, AutoClo
     private final OracleChannel channel;
     private volatile boolean closed;
 
-/// Null until the node registers.
-private volatile @Nullable VersionHold hold;
+    /// Null until the node registers.
+    private volatile @Nullable VersionHold hold;
 
     NodeRegistry(Env env, RaftStore store, NodeDirectory directory, OracleChannel channel) {
         this.env = env;
@@ -56,11 +56,12 @@ private volatile @Nullable VersionHold hold;
     /// A member with a new release or address waits a few seconds at most. Its record may raise the cluster version, and its
     /// first clients should find that done.
     public void register(NodeRecord self) {
-hold = new VersionHold(env, self, this, this::registerOnce);
+        hold = new VersionHold(env, self, this, this::registerOnce);
         ClusterMap map = directory.map();
         NodeRecord known = map.nodes().get(self.id());
         if (!map.isReplicated() || known == null || !known.isMember()) {
-            registerPatiently(); } else if (!known.withState(self.state()).equals(hold().record())) {
+            registerPatiently();
+        } else if (!known.withState(self.state()).equals(hold().record())) {
             Promise<Boolean> ended = new Promise<>();
             env.tasks()
                     .start(
@@ -71,9 +72,12 @@ hold = new VersionHold(env, self, this, this::registerOnce);
                             });
             ended.await(env, UPDATE_WAIT_NANOS);
         }
-if (hold().isHeld()) {
-log.warn("the upgrade is held until ADMIN UPGRADE CLUSTER confirms it node={} version={}", self.id(), hold().record().versions().newest());
-}
+        if (hold().isHeld()) {
+            log.warn(
+                    "the upgrade is held until ADMIN UPGRADE CLUSTER confirms it node={} version={}",
+                    self.id(),
+                    hold().record().versions().newest());
+        }
     }
 
     /// Gives a new node its id. It becomes a member when it registers.
@@ -156,21 +160,29 @@ log.warn("the upgrade is held until ADMIN UPGRADE CLUSTER confirms it node={} ve
     }
 
     @Override
-public Set<NodeId> holdersAmong(List<NodeId> nodes) { return hold().holdersAmong(nodes); }
+    public Set<NodeId> holdersAmong(List<NodeId> nodes) {
+        return hold().holdersAmong(nodes);
+    }
 
-@Override
-public boolean confirmUpgrade() { return hold().confirm(); }
+    @Override
+    public boolean confirmUpgrade() {
+        return hold().confirm();
+    }
 
-/// Gives up a registration that is still waiting for the oracle.
+    /// Gives up a registration that is still waiting for the oracle.
     @Override
     public void close() {
         closed = true;
     }
 
-    private VersionHold hold() { return Check.present(hold, "a node registers before it serves"); }
+    private VersionHold hold() {
+        return Check.present(hold, "a node registers before it serves");
+    }
 
-/// A refusal comes of a newer map, of which the directory's listeners hear.
-    private void update() { try { registerPatiently();
+    /// A refusal comes of a newer map, of which the directory's listeners hear.
+    private void update() {
+        try {
+            registerPatiently();
         } catch (QuorateException refused) {
             log.error("registration refused reason=\"{}\"", refused.message());
         }
@@ -191,17 +203,24 @@ public boolean confirmUpgrade() { return hold().confirm(); }
     }
 
     /// A node that was down or lost its disk may hold a version that the cluster has left. The current map ends that hold.
-private void registerWithHold() {
-NodeRecord self = hold().record();
-try { registerOnce(self); } catch (QuorateException refused) {
-if (refused.code() == ErrorCode.CANNOT_CONNECT_NOW || currentMap().version() <= self.versions().newest()) { throw refused; }
-registerOnce(hold().record());
-}
-}
+    private void registerWithHold() {
+        NodeRecord self = hold().record();
+        try {
+            registerOnce(self);
+        } catch (QuorateException refused) {
+            if (refused.code() == ErrorCode.CANNOT_CONNECT_NOW
+                    || currentMap().version() <= self.versions().newest()) {
+                throw refused;
+            }
+            registerOnce(hold().record());
+        }
+    }
 
-private void registerOnce(NodeRecord self) { change(new NodeChange.Register(self, seed(self.versions()))); }
+    private void registerOnce(NodeRecord self) {
+        change(new NodeChange.Register(self, seed(self.versions())));
+    }
 
-/// The first map of the cluster. Its first nodes all run one release, so it starts at that release's newest version
+    /// The first map of the cluster. Its first nodes all run one release, so it starts at that release's newest version
     /// without waiting for them to register.
     private ClusterMap seed(VersionRange release) {
         ClusterMap map = directory.map();

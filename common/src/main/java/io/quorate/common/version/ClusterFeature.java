@@ -130,6 +130,7 @@ public enum ClusterFeature {
         return new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         subject + " needs cluster version " + since)
-                .withHint("Upgrade all nodes first. Confirm a held upgrade with ADMIN UPGRADE CLUSTER.");
+                .withHint(
+                        "Upgrade all nodes first. Confirm a held upgrade with ADMIN UPGRADE CLUSTER.");
     }
 }

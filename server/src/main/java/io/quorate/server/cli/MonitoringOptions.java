@@ -4,10 +4,13 @@ import io.quorate.pgwire.ClientTls;
 import io.quorate.server.console.ConsoleApi;
 import io.quorate.server.console.RequestGuard;
 import io.quorate.server.console.Site;
+import io.quorate.server.logging.ProcessLog;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.node.QuorateNode;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,9 +18,11 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-/// The HTTP port and the slow-statement log, for the commands that run nodes.
+/// The HTTP port and the log, for the commands that run nodes.
 final class MonitoringOptions {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9}) ?(ms|s|min)?");
 
@@ -50,6 +55,34 @@ final class MonitoringOptions {
             paramLabel = "TIME",
             description = "log statements that take this long, such as 250ms or 2s (default: none)")
     private @Nullable String slow;
+
+    @Option(
+            names = "--log-format",
+            paramLabel = "FORMAT",
+            description = "text, or json for one object a line (default: ${DEFAULT-VALUE})",
+            defaultValue = "text")
+    private String logFormat = "text";
+
+    /// Null inside an application that has another logging library.
+    private @Nullable ProcessLog log;
+
+    /// Sets the log up, before the command writes to it.
+    void openLog(CommandLine command) {
+        if (!List.of("text", "json").contains(logFormat)) {
+            throw new IllegalStateException("--log-format is text or json, not " + logFormat);
+        }
+        if (LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.")) {
+            log = new ProcessLog();
+        }
+        if (logFormat.equals("json")) {
+            if (log == null) {
+                throw new IllegalStateException(
+                        "--log-format json needs Logback on the class path");
+            }
+            log.useJson();
+            command.setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        }
+    }
 
     /// Checks the options before anything is changed.
     ///
@@ -107,6 +140,9 @@ final class MonitoringOptions {
     /// Before the node listens.
     void configure(QuorateNode node) {
         node.logStatementsSlowerThan(slowMillis());
+        if (log != null) {
+            node.monitor().sql().onLogLevel(log::setLevel);
+        }
     }
 
     /// What a port that is not on loopback exposes.

@@ -44,7 +44,7 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin private SecurityOptions security = new SecurityOptions();
     @Mixin private MonitoringOptions monitoring = new MonitoringOptions();
     @Mixin private ScheduleOptions backups = new ScheduleOptions();
-@Mixin private UpgradeOptions upgrade = new UpgradeOptions();
+    @Mixin private UpgradeOptions upgrade = new UpgradeOptions();
 
     @SuppressWarnings("UnusedVariable") // Configuration reads it before the others are parsed.
     @Mixin
@@ -129,6 +129,7 @@ final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        monitoring.openLog(Objects.requireNonNull(spec).commandLine());
         Map<NodeId, InetSocketAddress> named = namedPeers();
         long clusterId = Addresses.clusterId(cluster);
         NodeFaults faults = faults();
@@ -146,7 +147,7 @@ final class NodeCommand implements Callable<Integer> {
         NodeIdentity.Flags flags = flags(named, peerAddress);
         List<Integer> ownPorts = List.of(pgPort, peerAddress.getPort());
         monitoring.check(1, ownPorts);
-upgrade.check();
+        upgrade.check();
         security.load();
         backups.load();
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
@@ -166,7 +167,7 @@ upgrade.check();
                 new NodeIdentity(data.toAbsolutePath(), networkId, flags, security.peerTls())
                         .find();
         upgrade.store(data.toAbsolutePath());
-NodeId self = found.self().id();
+        NodeId self = found.self().id();
         Turns turns = Turns.withScheduler();
         TcpNetwork network =
                 new TcpNetwork(

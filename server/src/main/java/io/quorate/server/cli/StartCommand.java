@@ -40,7 +40,7 @@ final class StartCommand implements Callable<Integer> {
     @Mixin private SecurityOptions security = new SecurityOptions();
     @Mixin private MonitoringOptions monitoring = new MonitoringOptions();
     @Mixin private ScheduleOptions backups = new ScheduleOptions();
-@Mixin private UpgradeOptions upgrade = new UpgradeOptions();
+    @Mixin private UpgradeOptions upgrade = new UpgradeOptions();
 
     @SuppressWarnings("UnusedVariable") // Configuration reads it before the others are parsed.
     @Mixin
@@ -70,6 +70,7 @@ final class StartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        monitoring.openLog(Objects.requireNonNull(spec).commandLine());
         if (nodes < 1 || nodes > NODES_MAX) {
             throw new IllegalStateException("--nodes is 1 to 7, not " + nodes);
         }
@@ -78,8 +79,10 @@ final class StartCommand implements Callable<Integer> {
         monitoring.check(nodes, exactPorts());
         security.load();
         backups.load();
-upgrade.check();
-for (int node = 1; node <= nodes; node++) { upgrade.store(data.toAbsolutePath().resolve("n" + node)); }
+        upgrade.check();
+        for (int node = 1; node <= nodes; node++) {
+            upgrade.store(data.toAbsolutePath().resolve("n" + node));
+        }
         LocalCluster cluster =
                 LocalCluster.start(
                         nodes,

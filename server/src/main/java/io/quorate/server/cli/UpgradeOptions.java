@@ -1,28 +1,32 @@
 package io.quorate.server.cli;
 
-import picocli.CommandLine.Option;
-import java.nio.file.Path;
-import io.quorate.tso.internal.HoldFile;
-import io.quorate.raftstore.api.NodeDirectory;
-import io.quorate.common.env.MachineDisk;
-import io.quorate.common.env.Disk;
 import io.quorate.common.codec.VersionRange;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import io.quorate.common.env.Disk;
+import io.quorate.common.env.MachineDisk;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.tso.internal.HoldFile;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Option;
 
 /// The hold on an upgrade, for the commands that run nodes.
 final class UpgradeOptions {
     private static final Logger log = LoggerFactory.getLogger(UpgradeOptions.class);
 
-    @Option(names = "--hold-version", paramLabel = "N",
-            description = "stay at this cluster version, 3 for release 0.3.0, until ADMIN UPGRADE CLUSTER (default: the hold it had)")
+    @Option(
+            names = "--hold-version",
+            paramLabel = "N",
+            description =
+                    "stay at this cluster version, 3 for release 0.3.0, until ADMIN UPGRADE CLUSTER (default: the hold it had)")
     private @Nullable Integer version;
 
     /// Checks the option before anything is changed.
     void check() {
         if (version != null && !VersionRange.SUPPORTED.contains(version)) {
-            throw new IllegalStateException("--hold-version is " + VersionRange.SUPPORTED + ", not " + version);
+            throw new IllegalStateException(
+                    "--hold-version is " + VersionRange.SUPPORTED + ", not " + version);
         }
     }
 
@@ -35,7 +39,10 @@ final class UpgradeOptions {
         Disk disk = new MachineDisk(data);
         NodeDirectory.Stored stored = NodeDirectory.read(disk);
         if (stored != null && stored.map().version() > held) {
-            log.warn("--hold-version {} has no effect: the cluster is already at version {}", held, stored.map().version());
+            log.warn(
+                    "--hold-version {} has no effect: the cluster is already at version {}",
+                    held,
+                    stored.map().version());
         } else if (HoldFile.read(disk) != held) {
             HoldFile.write(disk, held);
         }

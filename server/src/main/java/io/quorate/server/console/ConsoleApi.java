@@ -9,6 +9,7 @@ import io.quorate.server.net.http.Response;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.api.SqlEngine;
+import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.LoginThrottle;
 import java.util.Map;
 import java.util.Objects;
@@ -153,11 +154,31 @@ public final class ConsoleApi implements Function<Request, Response> {
         if (user == null || password == null) {
             return Response.text(400, "send a JSON object with user and password");
         }
+        String database =
+                Objects.requireNonNullElse(Json.field(request, "database"), QuorateSql.DATABASE);
+        LoginLog.Attempt attempt =
+                new LoginLog.Attempt("console", user, database, request.remote());
+        try {
+            return authenticate(engine, throttle, request, attempt, password);
+        } catch (QuorateException refused) {
+            engine.loginLog().refused(attempt, refused.code());
+            throw refused;
+        }
+    }
+
+    private Response authenticate(
+            QuorateSql engine,
+            LoginThrottle throttle,
+            Request request,
+            LoginLog.Attempt attempt,
+            String password) {
+        String user = attempt.user();
         ScramVerifier verifier = engine.verifier(user);
         if (verifier != null) {
             try {
                 throttle.awaitTurn(request.remote(), user);
             } catch (QuorateException tooMany) {
+                engine.loginLog().refused(attempt, tooMany.code());
                 return Response.text(429, tooMany.message()).with("Retry-After", "5");
             }
             boolean isRight = !password.isEmpty() && verifier.matches(password);
@@ -165,14 +186,15 @@ public final class ConsoleApi implements Function<Request, Response> {
             if (!isRight) {
                 // Without the name: people type passwords into the wrong field.
                 log.warn("console login failed remote={}", request.remote());
+                engine.loginLog().refused(attempt, ErrorCode.INVALID_PASSWORD);
                 return unauthorized("the user name or the password is wrong");
             }
         }
-        String database =
-                Objects.requireNonNullElse(Json.field(request, "database"), QuorateSql.DATABASE);
-        Login login = new Login(user, database, verifier);
+        Login login = new Login(user, attempt.database(), verifier);
         // Refuses what a SQL connection would, such as a database without the CONNECT privilege.
-        new ConsoleSession(engine, login, request.remote()).close();
+        try (ConsoleSession session = new ConsoleSession(engine, login, request.remote())) {
+            engine.loginLog().accepted(attempt, session.processId());
+        }
         return Json.ok(Map.of("token", logins.add(login)));
     }
 

@@ -42,6 +42,10 @@ final class ConsoleSession implements AutoCloseable {
                         login.user(), login.database(), SETTINGS, new Browser(remote));
     }
 
+    int processId() {
+        return session.processId();
+    }
+
     /// The rows by column name.
     ///
     /// @param sql returns only text, integers, doubles and booleans

@@ -383,6 +383,40 @@ final class MonitoringTest {
                 .endsWith("statement=\"SELECT $1 AS \\\"a b\\\"\"");
     }
 
+    @Test
+    void loginsAreLoggedWithoutNamesThatMayBePasswords() throws SQLException, IOException {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        PrintStream err = System.err;
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            run(first, "CREATE ROLE eve LOGIN PASSWORD 'secret eve'");
+            cluster.connect(2, "eve", "secret eve").close();
+            run(first, "ALTER SYSTEM SET log_connections = on");
+            cluster.connect(2, "eve", "secret eve").close();
+            assertThatThrownBy(() -> cluster.connect(2, "secret eve", "eve"))
+                    .hasMessageContaining("authentication failed");
+            tryLogin("eve", "secret typo");
+            logIn("eve", "secret eve");
+        } finally {
+            System.setErr(err);
+            run(first, "ALTER SYSTEM RESET log_connections");
+        }
+        String text = log.toString(StandardCharsets.UTF_8);
+        assertThat(text).doesNotContain("secret");
+        assertThat(
+                        text.lines()
+                                .filter(line -> line.contains("audit login"))
+                                .map(line ->
+                                        line.replaceAll(
+                                                ".*outcome=| pid=\\d+| remote=127.0.0.1:\\d+| database=\"quorate\"",
+                                                "")))
+                .containsExactly(
+                        "accepted via=sql user=\"eve\"",
+                        "refused sqlstate=28P01 via=sql user=\"\"",
+                        "refused sqlstate=28P01 via=console user=\"eve\"",
+                        "accepted via=console user=\"eve\"");
+    }
+
     private ServedCluster.Reply tryLogin(String user, String password) throws IOException {
         return cluster.post(
                 "/api/login", "{\"user\": \"%s\", \"password\": \"%s\"}".formatted(user, password));

@@ -58,6 +58,7 @@ import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.slot.SlotKeeper;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.internal.LoginLog;
 import io.quorate.sql.internal.job.Jobs;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.lock.SessionLocks;
@@ -68,6 +69,7 @@ import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
+import io.quorate.sql.session.audit.LoginAudit;
 import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.service.CatalogUpgrade;
@@ -75,6 +77,7 @@ import io.quorate.sql.session.service.DatabaseAccess;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.ClusterSettings;
+import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.ColocationGroupsView;
@@ -100,9 +103,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /// The SQL engine of a node.
-public final class QuorateSql implements SqlEngine, AutoCloseable {
+public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseable {
     /// The database that a cluster begins with.
     public static final String DATABASE = DatabaseDescriptor.FIRST_NAME;
 
@@ -219,7 +223,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         this.meta = meta;
         NodeTransactions transactions = new NodeTransactions(manager);
         Functions functions = Functions.builtin();
-        StatementMonitor monitor = new StatementMonitor(env, meta::nodes);
+        LogSettings logSettings = new LogSettings(this::currentCatalog);
+        StatementMonitor monitor = new StatementMonitor(env, meta::nodes, logSettings::slowMillis);
         events = new ClusterEvents(env, meta::nodes);
         SlotStore replicationSlots = new SlotStore(transactions);
         ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
@@ -247,6 +252,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         meta,
                         new CatalogStore(system.views()),
                         backgroundLocks);
+        schemas.onNewCatalog(logSettings::refresh);
         transactions.setAgeLimit(
                 () -> ClusterSettings.transactionAgeSecondsMax(schemas.leases().current()));
         files = new TemporaryFiles(env.disk(), env.metrics());
@@ -321,6 +327,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         new ChangeLog(env, transactions, oracle),
                         replicationSlots,
                         monitor,
+                        logSettings,
                         regions,
                         new SessionClock(env.clock()).nowMicros());
         delegates = new Delegates(services, this::freeProcessId);
@@ -367,6 +374,10 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
             }
             return session != null;
         }
+    }
+
+    private @Nullable Catalog currentCatalog() {
+        return schemas.leases().current();
     }
 
     /// The setting `replica_copy_rate`.
@@ -471,9 +482,20 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         return events.all();
     }
 
-    /// Logs the statements of sessions that take at least this long; -1 for none.
+    /// Logs the statements of sessions that take at least this long; -1 for none. The cluster's `log_min_duration_statement` overrides it.
     public void logStatementsSlowerThan(long millis) {
-        services.monitor().logSlowerThan(millis);
+        services.logSettings().setOwnSlowMillis(millis);
+    }
+
+    /// Tells the listener each new value of `log_min_messages`, or null after a RESET. It must not block.
+    public void onLogLevel(Consumer<@Nullable Level> listener) {
+        services.logSettings().onLevel(listener);
+    }
+
+    /// For Quorate's own modules. Its type is internal, so any release may change it.
+    @Override
+    public LoginLog loginLog() {
+        return new LoginAudit(services.logSettings(), schemas::catalog);
     }
 
     /// Deletes what queries of an earlier process left, and begins to keep the schema and its lease.

@@ -1,9 +1,9 @@
 package io.quorate.tso.internal;
 
-import java.util.Set;
-import java.util.List;
-import io.quorate.tso.api.ClusterMeta;
 import io.quorate.common.env.NodeId;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Shows and ends the holds that keep the cluster at its version after an upgrade.

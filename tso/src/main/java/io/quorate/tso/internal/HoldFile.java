@@ -1,14 +1,14 @@
 package io.quorate.tso.internal;
 
-import java.io.IOException;
-import io.quorate.common.env.WholeFile;
-import io.quorate.common.env.Disk;
-import io.quorate.common.codec.CorruptBytes;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.ByteReader;
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.error.QuorateException;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.Disk;
+import io.quorate.common.env.WholeFile;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import java.io.IOException;
 
 /// Stores the cluster version at which a node holds an upgrade. The file has no effect once the cluster is past that
 /// version, and releases up to 0.3.0 ignore it.
@@ -56,6 +56,7 @@ public final class HoldFile {
     }
 
     private static QuorateException unusable(IOException cause) {
-        return new QuorateException(ErrorCode.IO_ERROR, "cannot use the file raft/hold: " + cause.getMessage(), cause);
+        return new QuorateException(
+                ErrorCode.IO_ERROR, "cannot use the file raft/hold: " + cause.getMessage(), cause);
     }
 }

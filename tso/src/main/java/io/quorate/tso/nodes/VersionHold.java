@@ -1,24 +1,24 @@
 package io.quorate.tso.nodes;
 
-import java.util.function.Consumer;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
-import io.quorate.tso.internal.HoldFile;
-import io.quorate.tso.api.ClusterNodes;
-import io.quorate.raftstore.api.NodeRecord;
-import io.quorate.raftstore.api.ClusterMap;
-import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Network.Service;
-import io.quorate.common.env.Env;
-import io.quorate.common.env.Cancellation;
-import io.quorate.common.codec.VersionRange;
-import io.quorate.common.codec.Codecs;
 import io.quorate.common.broadcast.Broadcast;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.quorate.common.error.QuorateException;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.Service;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.tso.api.ClusterNodes;
+import io.quorate.tso.internal.HoldFile;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Holds the cluster at its version until the operator confirms an upgrade.
 ///
@@ -31,7 +31,10 @@ public final class VersionHold {
 
     /// Not gated on a cluster version, since it serves before the rise. Older releases refuse the call.
     static final Service<Request, Reply> SERVICE =
-            new Service<>("version-hold", Codecs.versioned(1, Request.class), Codecs.versioned(1, Reply.class));
+            new Service<>(
+                    "version-hold",
+                    Codecs.versioned(1, Request.class),
+                    Codecs.versioned(1, Reply.class));
 
     /// @param confirmed the version that the node is to allow; 0 only asks
     record Request(int confirmed) {}
@@ -49,7 +52,8 @@ public final class VersionHold {
 
     /// @param self with all versions of the node's release
     /// @param register records the node in the cluster map, or throws
-    public VersionHold(Env env, NodeRecord self, ClusterNodes nodes, Consumer<NodeRecord> register) {
+    public VersionHold(
+            Env env, NodeRecord self, ClusterNodes nodes, Consumer<NodeRecord> register) {
         this.env = env;
         this.self = self;
         this.nodes = nodes;
@@ -63,7 +67,12 @@ public final class VersionHold {
         int held = heldVersion;
         VersionRange release = self.versions();
         return release.contains(held) && nodes.map().version() <= held
-                ? new NodeRecord(self.id(), self.address(), self.zone(), self.state(), new VersionRange(release.oldest(), held))
+                ? new NodeRecord(
+                        self.id(),
+                        self.address(),
+                        self.zone(),
+                        self.state(),
+                        new VersionRange(release.oldest(), held))
                 : self;
     }
 
@@ -93,15 +102,21 @@ public final class VersionHold {
         for (NodeId member : map.members()) {
             Reply reply = replies.get(member);
             if (reply == null || reply.newest() < target) {
-                throw new QuorateException(ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "cannot raise the cluster version to %d: node %d runs an earlier release or does not answer".formatted(target, member.value()))
-                        .withHint("Start this release on every node, or decommission a node that is lost.");
+                throw new QuorateException(
+                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "cannot raise the cluster version to %d: node %d runs an earlier release or does not answer"
+                                        .formatted(target, member.value()))
+                        .withHint(
+                                "Start this release on every node, or decommission a node that is lost.");
             }
         }
         ask(map.members(), target, CONFIRM_NANOS);
         if (nodes.currentMap().version() < target) {
-            throw new QuorateException(ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE, "not all nodes have confirmed cluster version " + target)
-                    .withHint("The version may still rise. Run the statement again when all nodes are live.");
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "not all nodes have confirmed cluster version " + target)
+                    .withHint(
+                            "The version may still rise. Run the statement again when all nodes are live.");
         }
         // Spreads the new map, so that the client's next statement finds it on any node.
         ask(map.members(), target, ASK_NANOS);
@@ -109,7 +124,8 @@ public final class VersionHold {
     }
 
     private Map<NodeId, Reply> ask(List<NodeId> asked, int confirmed, long timeoutNanos) {
-        Map<NodeId, Reply> replies = new Broadcast<>(env, SERVICE, timeoutNanos).ask(asked, new Request(confirmed));
+        Map<NodeId, Reply> replies =
+                new Broadcast<>(env, SERVICE, timeoutNanos).ask(asked, new Request(confirmed));
         Cancellation.check();
         return replies;
     }

@@ -4,14 +4,16 @@ import io.quorate.common.broadcast.Broadcast;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.internal.LogText;
 import io.quorate.common.metrics.Latency;
 import io.quorate.common.version.ClusterFeature;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,13 +32,15 @@ public final class StatementMonitor {
     private final StatementTable table;
     private final Latency latency;
     private final LongAdder errors;
-    private volatile long slowMillis = -1;
+    private final LongSupplier slowMillis;
 
     /// The session of a statement, for the log.
     public record Origin(int processId, String user, String database) {}
 
     /// @param nodes all of the cluster
-    public StatementMonitor(Env env, Supplier<List<NodeId>> nodes) {
+    /// @param slowMillis statements that take at least this long are logged; -1 for none
+    public StatementMonitor(Env env, Supplier<List<NodeId>> nodes, LongSupplier slowMillis) {
+        this.slowMillis = slowMillis;
         this.env = env;
         this.nodes = nodes;
         latency = env.metrics().latency(LATENCY);
@@ -58,17 +62,6 @@ public final class StatementMonitor {
                         });
     }
 
-    /// Statements that take at least this long are logged; -1 for none.
-    public void logSlowerThan(long millis) {
-        slowMillis = millis;
-    }
-
-    /// The threshold as `SHOW log_min_duration_statement` prints it.
-    public String slowSetting() {
-        long millis = slowMillis;
-        return millis > 0 ? millis + "ms" : Long.toString(millis);
-    }
-
     /// Never throws: the statement may have committed.
     public void record(StatementRun run, Origin origin) {
         latency.record(run.nanos());
@@ -77,12 +70,14 @@ public final class StatementMonitor {
         } catch (RuntimeException | StackOverflowError failure) {
             log.error("cannot record a statement queryid={}", run.key().queryId(), failure);
         }
-        long threshold = slowMillis;
+        long threshold = slowMillis.getAsLong();
         if (threshold >= 0 && run.nanos() / 1_000_000 >= threshold) {
             log.warn(
-                    "slow statement duration_ms={} {} pid={} user={} database={} queryid={} statement={}",
-                    String.format(Locale.ROOT, "%.3f", run.nanos() / 1e6),
-                    run.hasFailed() ? "failed=true" : "rows=" + run.rows(),
+                    "slow statement duration_ms={} "
+                            + (run.hasFailed() ? "failed" : "rows")
+                            + "={} pid={} user={} database={} queryid={} statement={}",
+                    BigDecimal.valueOf(run.nanos() / 1_000, 3),
+                    run.hasFailed() ? true : run.rows(),
                     origin.processId(),
                     quoted(origin.user()),
                     quoted(origin.database()),
@@ -97,9 +92,8 @@ public final class StatementMonitor {
     }
 
     /// A log value that stays on its line and within its quotes.
-    private static String quoted(String text) {
-        String line = text.replaceAll("[\\p{Cc}\\p{Z}]+", " ");
-        return '"' + line.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    private static LogText quoted(String text) {
+        return new LogText(text.replaceAll("[\\p{Cc}\\p{Z}]+", " "));
     }
 
     /// Summed over the nodes that answer.

@@ -202,7 +202,7 @@ final class DelegateRun {
                 results.add(runOne(call));
             } catch (RuntimeException | Error failure) {
                 QuorateException error = InternalErrors.ofStatement(failure);
-                log.debug("statement goes back to its gateway reason=\"{}\"", error.message());
+                log.debug("statement goes back to its gateway sqlstate={}", error.sqlState());
                 sequences.putBack(sequences.endJournal(), schema);
                 sequenceState =
                         new SequenceState(
@@ -401,7 +401,7 @@ final class DelegateRun {
             // The commit may have corrected the route.
             return reply(success, null, running.unusedTimestamp());
         } catch (QuorateException error) {
-            log.debug("commit goes back to its gateway reason=\"{}\"", error.message());
+            log.debug("commit goes back to its gateway sqlstate={}", error.sqlState());
             boolean lostRow =
                     error.code() == ErrorCode.NEWER_ROW
                             && isOptimistic

@@ -122,7 +122,7 @@ public final class Delegates implements AutoCloseable {
                                     Client.LOCAL),
                             key);
         } catch (QuorateException refused) {
-            log.debug("no delegate reason=\"{}\"", refused.message());
+            log.debug("no delegate sqlstate={}", refused.sqlState());
             return null;
         }
     }

@@ -69,16 +69,17 @@ final class SessionParts implements AutoCloseable {
         Settings settings =
                 new Settings(
                         Map.of(
-                                "log_min_duration_statement",
-                                services.monitor().slowSetting(),
                                 "max_connections",
                                 Integer.toString(services.limits().connectionsMax()),
                                 "superuser_reserved_connections",
                                 Integer.toString(services.limits().superuserConnections())),
                         notices::add,
                         memory.state());
-        settings.readClusterSettingsFrom(name ->
-                ClusterSettings.valueOf(name, services.schemas().catalog(), login.database()));
+        settings.readClusterSettingsFrom(name -> {
+            String value =
+                    ClusterSettings.valueOf(name, services.schemas().catalog(), login.database());
+            return value != null ? value : services.logSettings().ownValue(name);
+        });
         transactions = newTransactions(services, login, settings, memory);
         notices.undoOnRetry(transactions.undo());
         session = new SessionScope(login, settings, transactions, names);

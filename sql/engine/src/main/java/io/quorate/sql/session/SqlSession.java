@@ -420,7 +420,7 @@ public final class SqlSession
             String description, boolean commits, Consumer<DdlSession> change) {
         activity.receives(description);
         return attend(() -> {
-            dispatcher.applySchemaChange(change);
+            dispatcher.applySchemaChange(description, change);
             if (commits) {
                 runner.commit();
             }

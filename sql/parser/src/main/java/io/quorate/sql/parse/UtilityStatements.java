@@ -226,8 +226,10 @@ final class UtilityStatements {
             if (tokens.acceptWord("partitions")) {
                 return new UtilityStatement.UpgradePartitions(position);
             }
-            if (tokens.accept("cluster")) { return new UtilityStatement.UpgradeCluster(position); }
-tokens.expect("catalog");
+            if (tokens.accept("cluster")) {
+                return new UtilityStatement.UpgradeCluster(position);
+            }
+            tokens.expect("catalog");
             return new UtilityStatement.UpgradeCatalog(position);
         }
         if (tokens.acceptWord("compact")) {

@@ -71,6 +71,7 @@ public final class SchemaManager {
     private volatile CatalogSize size = CatalogSize.NONE;
 
     private volatile boolean stopped;
+    private volatile Runnable catalogListener = () -> {};
 
     /// @param backgroundLocks opens the locks of a task that has no session
     public SchemaManager(
@@ -395,9 +396,15 @@ public final class SchemaManager {
         return true;
     }
 
+    /// Sets the listener that runs after a new catalog is installed. It must not block.
+    public void onNewCatalog(Runnable listener) {
+        catalogListener = listener;
+    }
+
     private void install(Catalog committed) {
         if (leases.install(committed)) {
             log.info("schema learned node={} version={}", env.node(), committed.version());
+            catalogListener.run();
         }
     }
 

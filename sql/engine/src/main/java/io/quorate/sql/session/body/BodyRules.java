@@ -44,7 +44,7 @@ final class BodyRules {
                     throw notInFunction("VACUUM");
             case UtilityStatement.AlterNode _, UtilityStatement.DrainNode _ ->
                     throw notInFunction("ALTER NODE");
-case UtilityStatement.UpgradeCluster _ -> throw notInFunction("ADMIN UPGRADE CLUSTER");
+            case UtilityStatement.UpgradeCluster _ -> throw notInFunction("ADMIN UPGRADE CLUSTER");
             case SessionStatement.Discard discard
                     when discard.kind() == SessionStatement.DiscardKind.ALL ->
                     throw notInFunction("DISCARD ALL");

@@ -522,7 +522,7 @@ public final class Forwarder implements TransactionListener {
 
         private static void leaveToItsTurn(QuorateException early) {
             Cancellation.check();
-            log.debug("a later statement will fail in its turn reason=\"{}\"", early.message());
+            log.debug("a later statement will fail in its turn sqlstate={}", early.sqlState());
         }
     }
 

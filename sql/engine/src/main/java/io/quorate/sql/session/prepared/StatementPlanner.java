@@ -428,7 +428,11 @@ public final class StatementPlanner {
             throw error;
         } catch (InvariantBroken | RuntimeException broken) {
             InternalErrors.rethrowIfFatal(broken);
-            log.error("a statement cannot be planned: {}", statement, broken);
+            // Only its kind: a literal may be a password.
+            log.error(
+                    "a statement cannot be planned kind={}",
+                    statement.getClass().getSimpleName(),
+                    broken);
             throw new QuorateException(
                     ErrorCode.INTERNAL_ERROR, "the statement cannot be planned: " + broken, broken);
         }

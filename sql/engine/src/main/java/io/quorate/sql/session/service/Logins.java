@@ -165,6 +165,10 @@ public final class Logins {
                                             .withPassword(verifier));
                         }
                     }));
+            if (verifier.equals(RoleDirectory.superuser(roles()).password()) && wanted.replaces) {
+                LoggerFactory.getLogger("io.quorate.audit")
+                        .info("--reset-password has replaced the superuser's password");
+            }
         }
         ScramVerifier stored = RoleDirectory.superuser(roles()).password();
         if (stored != null && !stored.matches(wanted.password)) {

@@ -22,6 +22,7 @@ import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.plancache.PlanCache;
+import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.txn.internal.NodeTransactions;
 
@@ -53,5 +54,6 @@ public record Services(
         ChangeLog changeLog,
         SlotStore slots,
         StatementMonitor monitor,
+        LogSettings logSettings,
         RegionClient regions,
         long startMicros) {}

@@ -9,6 +9,8 @@ import io.quorate.txn.internal.AgeLimit;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The settings that hold for the whole cluster. ALTER SYSTEM stores them in the catalog, and sessions can only read them.
@@ -28,15 +30,14 @@ public final class ClusterSettings {
 
     /// By lower-case name.
     static final Map<String, SettingDefinition> ALL =
-            Map.of(
-                    HISTORY_RETENTION,
-                    define(HISTORY_RETENTION, "10min", RETENTION),
-                    AgeLimit.SETTING,
-                    define(AgeLimit.SETTING, "1d", AGE),
-                    COPY_RATE,
-                    define(COPY_RATE, COPY_MEGABYTES_DEFAULT + "MB", RATE),
-                    TablePlacement.LEADER_ZONE,
-                    define(TablePlacement.LEADER_ZONE, "", ValueRule.Input::value));
+            Stream.concat(
+                            Stream.of(
+                                    define(HISTORY_RETENTION, "10min", RETENTION),
+                                    define(AgeLimit.SETTING, "1d", AGE),
+                                    define(COPY_RATE, COPY_MEGABYTES_DEFAULT + "MB", RATE),
+                                    define(TablePlacement.LEADER_ZONE, "", ValueRule.Input::value)),
+                            LogSettings.DEFINITIONS.stream())
+                    .collect(Collectors.toUnmodifiableMap(SettingDefinition::name, each -> each));
 
     private ClusterSettings() {}
 

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.transaction;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session.TransactionStatus;
@@ -88,6 +89,9 @@ public final class TransactionCompletion {
                 channels.commit(null, _ -> {});
             }
         } catch (QuorateException refused) {
+            if (refused.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
+                listeners.forEach(TransactionListener::commitUnknown);
+            }
             rollback();
             throw refused;
         }

@@ -5,6 +5,9 @@ public interface TransactionListener {
     /// The transaction can still read.
     void beforeCommit();
 
+    /// The commit may have succeeded, although [#endTransaction] follows as for a rollback.
+    default void commitUnknown() {}
+
     void endTransaction(boolean committed);
 
     /// RELEASE has left this many savepoints.

@@ -1,7 +1,5 @@
 package io.quorate.sql.session.utility;
 
-import io.quorate.sql.session.state.SessionScope;
-import io.quorate.tso.internal.ClusterUpgrade;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
@@ -16,6 +14,7 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.internal.DrainWire;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.session.transaction.SessionTransaction;
 import io.quorate.sql.session.transaction.TransactionBlock;
@@ -24,6 +23,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterClock;
+import io.quorate.tso.internal.ClusterUpgrade;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +117,8 @@ final class NodeStatements {
     }
 
     /// Returns once the node has begun. Needs no majority.
-    String drain(UtilityStatement.DrainNode drain) { requireOwnTransaction("ALTER NODE");
+    String drain(UtilityStatement.DrainNode drain) {
+        requireOwnTransaction("ALTER NODE");
         NodeRecord node =
                 drain.node() < 1 ? null : membership().map().nodes().get(new NodeId(drain.node()));
         if (node == null || !node.isMember()) {
@@ -151,7 +152,8 @@ final class NodeStatements {
                 .withHint("SHOW NODES has its state.");
     }
 
-    String alter(UtilityStatement.AlterNode alter) { requireOwnTransaction("ALTER NODE");
+    String alter(UtilityStatement.AlterNode alter) {
+        requireOwnTransaction("ALTER NODE");
         ClusterNodes membership = membership();
         if (alter.node() < 1
                 || !membership.currentMap().nodes().containsKey(new NodeId(alter.node()))) {
@@ -167,17 +169,17 @@ final class NodeStatements {
     }
 
     /// Confirms a held upgrade.
-String upgradeCluster(SessionScope session) {
-String command = "ADMIN UPGRADE CLUSTER";
-requireOwnTransaction(command);
-ClusterUpgrade upgrade = ClusterUpgrade.of(meta);
-if (upgrade == null || !upgrade.confirmUpgrade()) {
-session.warn("01000", "the cluster is already at version " + env.clusterVersion());
-}
-return command;
-}
+    String upgradeCluster(SessionScope session) {
+        String command = "ADMIN UPGRADE CLUSTER";
+        requireOwnTransaction(command);
+        ClusterUpgrade upgrade = ClusterUpgrade.of(meta);
+        if (upgrade == null || !upgrade.confirmUpgrade()) {
+            session.warn("01000", "the cluster is already at version " + env.clusterVersion());
+        }
+        return command;
+    }
 
-private void requireOwnTransaction(String command) {
+    private void requireOwnTransaction(String command) {
         if (block.isExplicit()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,

@@ -31,6 +31,7 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.plpgsql.PlFunction;
+import io.quorate.sql.session.audit.DdlAudit;
 import io.quorate.sql.session.body.ClientStatements;
 import io.quorate.sql.session.copy.CopyStatements;
 import io.quorate.sql.session.portal.Cursors;
@@ -49,6 +50,7 @@ import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.setting.LogSettings;
 import io.quorate.sql.session.setting.SettingVersions;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
@@ -84,6 +86,7 @@ public final class StatementDispatcher implements ClientStatements {
     private final CopyStatements copies;
     private final Supplier<Bodies> bodies;
     private final CallStatements calls;
+    private final DdlAudit audit;
 
     public StatementDispatcher(
             Services services,
@@ -113,6 +116,7 @@ public final class StatementDispatcher implements ClientStatements {
         nodes = new NodeStatements(services.env(), services.meta(), transactions);
         copies = new CopyStatements(session, planner, runner, services.jobs());
         calls = new CallStatements(functions, planner, runner);
+        audit = DdlAudit.attach(services.logSettings(), session);
     }
 
     public StatementHandle prepare(
@@ -187,12 +191,15 @@ public final class StatementDispatcher implements ClientStatements {
     }
 
     /// Runs a schema change that has no SQL form, as a statement of the session's transaction.
-    public void applySchemaChange(Consumer<DdlSession> change) {
+    public void applySchemaChange(String description, Consumer<DdlSession> change) {
         SchemaChange ddl = schemaChange(runner.beginUtility());
-        runner.changeSchema(() -> {
-            change.accept(ddl);
-            return ddl;
-        });
+        audit.run(
+                description,
+                () ->
+                        runner.changeSchema(() -> {
+                            change.accept(ddl);
+                            return ddl;
+                        }));
     }
 
     private void requireReady(Statement statement) {
@@ -233,16 +240,21 @@ public final class StatementDispatcher implements ClientStatements {
                 Cancellation.check();
             }
             requireReady(statement);
-            if (transactions.active().isReadOnly() && StatementKinds.changesSchema(statement)) {
-                throw new QuorateException(
-                        ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                        "cannot change the schema in a read-only transaction");
-            }
-            session.authorize(statement, session.schema(), session.searchPath());
-            return dispatch(handle, values, runner.beginUtility());
+            return audit.run(statement, handle.text(), () -> authorizeAndDispatch(handle, values));
         } catch (QuorateException error) {
             throw runner.visible(error);
         }
+    }
+
+    private UtilityResult authorizeAndDispatch(StatementHandle handle, @Nullable Object[] values) {
+        Statement statement = handle.statement();
+        if (transactions.active().isReadOnly() && StatementKinds.changesSchema(statement)) {
+            throw new QuorateException(
+                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                    "cannot change the schema in a read-only transaction");
+        }
+        session.authorize(statement, session.schema(), session.searchPath());
+        return dispatch(handle, values, runner.beginUtility());
     }
 
     private UtilityResult dispatch(
@@ -337,7 +349,7 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));
             case UtilityStatement.DrainNode drain -> done(nodes.drain(drain));
             case UtilityStatement.UpgradeCluster _ -> done(nodes.upgradeCluster(session));
-case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
+            case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
             case UtilityStatement.Do code -> done(runBlock(code, context));
             case UtilityStatement.Call call -> calls.run(call, handle, values, context);
             case Statement.Unsupported other ->
@@ -405,6 +417,10 @@ case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
                 SettingVersions.check(name, value, services.env().clusterVersion());
             }
         });
+        if (changed.get(LogSettings.LEVEL) != null && !services.logSettings().appliesLevel()) {
+            session.warn(
+                    "01000", "\"log_min_messages\" has no effect on a node inside an application");
+        }
         return runner.changeSchema(() -> {
             changed.forEach(transactions.starter().changes()::putSetting);
             return "ALTER SYSTEM";

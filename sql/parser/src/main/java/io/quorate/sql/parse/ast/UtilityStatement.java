@@ -187,8 +187,8 @@ public sealed interface UtilityStatement extends Statement {
     record UpgradeCatalog(int position) implements UtilityStatement {}
 
     /// `ADMIN UPGRADE CLUSTER`.
-record UpgradeCluster(int position) implements UtilityStatement {}
+    record UpgradeCluster(int position) implements UtilityStatement {}
 
-/// `ADMIN UPGRADE PARTITIONS`.
+    /// `ADMIN UPGRADE PARTITIONS`.
     record UpgradePartitions(int position) implements UtilityStatement {}
 }

@@ -99,11 +99,12 @@ final class RollingUpgradeTest {
             serves(traffic, workload, from, to, from);
 
             if (holds) {
-holdGoBackAndConfirm(release, traffic, workload);
-} else {
-restart(1, NEW); restart(3, NEW);
-}
-serves(traffic, workload, to, to, to);
+                holdGoBackAndConfirm(release, traffic, workload);
+            } else {
+                restart(1, NEW);
+                restart(3, NEW);
+            }
+            serves(traffic, workload, to, to, to);
             workload.stop();
             workload.check(cluster.url(3));
         } catch (AssertionError | SQLException failure) {
@@ -121,31 +122,41 @@ serves(traffic, workload, to, to, to);
     }
 
     /// Begins with only node 2 upgraded, which has no hold.
-private void holdGoBackAndConfirm(Release release, Traffic traffic, Workload workload) throws Exception {
-int from = release.clusterVersion();
-restart(1, NEW, "--hold-version", "" + from);
-assertThat(confirm()).as("with an old node").isEqualTo("55000");
-restart(3, NEW, "--hold-version", "" + from);
-serves(traffic, workload, from, VersionRange.SUPPORTED.newest(), from);
+    private void holdGoBackAndConfirm(Release release, Traffic traffic, Workload workload)
+            throws Exception {
+        int from = release.clusterVersion();
+        restart(1, NEW, "--hold-version", "" + from);
+        assertThat(confirm()).as("with an old node").isEqualTo("55000");
+        restart(3, NEW, "--hold-version", "" + from);
+        serves(traffic, workload, from, VersionRange.SUPPORTED.newest(), from);
 
-for (int node : NODES) { restart(node, release.classPath()); }
-serves(traffic, workload, from, from, from);
+        for (int node : NODES) {
+            restart(node, release.classPath());
+        }
+        serves(traffic, workload, from, from, from);
 
-// The directories remember their holds.
-for (int node : NODES) { restart(node, NEW); }
-assertThat(nodes(cluster.url(2), "cluster_version")).containsOnly("" + from);
-assertThat(confirm()).isEmpty();
-}
+        // The directories remember their holds.
+        for (int node : NODES) {
+            restart(node, NEW);
+        }
+        assertThat(nodes(cluster.url(2), "cluster_version")).containsOnly("" + from);
+        assertThat(confirm()).isEmpty();
 
-/// The SQLSTATE of a refusal, or an empty text.
-private String confirm() {
-try (Client client = new Client(cluster.url(2))) {
-client.run("ADMIN UPGRADE CLUSTER");
-return "";
-} catch (SQLException refused) { return refused.getSQLState(); }
-}
+        // A service file may keep the option for good.
+        rebuild(1, NEW, "--hold-version", "" + from);
+    }
 
-/// @param newest the newest cluster version that each node allows
+    /// The SQLSTATE of a refusal, or an empty text.
+    private String confirm() {
+        try (Client client = new Client(cluster.url(2))) {
+            client.run("ADMIN UPGRADE CLUSTER");
+            return "";
+        } catch (SQLException refused) {
+            return refused.getSQLState();
+        }
+    }
+
+    /// @param newest the newest cluster version that each node allows
     private void serves(Traffic traffic, Workload workload, int... newest) {
         int version = IntStream.of(newest).min().orElseThrow();
         List<String> releases = IntStream.of(newest).mapToObj(String::valueOf).toList();
@@ -181,14 +192,16 @@ return "";
         }
     }
 
-    private void restart(int node, String release, String... options) throws IOException { stop(node); start(node, release, options);
+    private void restart(int node, String release, String... options) throws IOException {
+        stop(node);
+        start(node, release, options);
         awaitLive(node);
     }
 
-    private void rebuild(int node, String release) throws IOException {
+    private void rebuild(int node, String release, String... options) throws IOException {
         stop(node);
         Files.move(cluster.data(node), directory.resolve("lost-" + node));
-        start(node, release);
+        start(node, release, options);
         awaitLive(node);
         String other = cluster.url(node % NODES.size() + 1);
         Await.until(
@@ -201,15 +214,18 @@ return "";
                 NODES.stream()
                         .map(peer -> peer + "=" + cluster.address(peer))
                         .collect(Collectors.joining(","));
-        Stream<String> usual = Stream.of("--id",
-                "" + node,
-                "--peers",
-                peers,
-                "--region-size",
-                "256kB",
-                "--region-merge-after",
-                "2s");
-cluster.startFrom(release, node, Stream.concat(usual, Stream.of(options)).toArray(String[]::new));
+        Stream<String> usual =
+                Stream.of(
+                        "--id",
+                        "" + node,
+                        "--peers",
+                        peers,
+                        "--region-size",
+                        "256kB",
+                        "--region-merge-after",
+                        "2s");
+        cluster.startFrom(
+                release, node, Stream.concat(usual, Stream.of(options)).toArray(String[]::new));
     }
 
     private void stop(int node) {

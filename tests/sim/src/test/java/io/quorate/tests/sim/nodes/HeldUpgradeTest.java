@@ -1,19 +1,20 @@
 package io.quorate.tests.sim.nodes;
 
-import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
-import java.time.Duration;
-import io.quorate.tso.internal.HoldFile;
-import io.quorate.tests.sim.schema.Scenario.Connection;
-import io.quorate.tests.sim.schema.Scenario;
-import io.quorate.tests.sim.Cluster;
-import io.quorate.common.env.Promise;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Promise;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.schema.Scenario;
+import io.quorate.tests.sim.schema.Scenario.Connection;
+import io.quorate.tso.internal.HoldFile;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /// An upgrade from cluster version 3 that waits for the operator.
 final class HeldUpgradeTest {
@@ -27,7 +28,8 @@ final class HeldUpgradeTest {
     @BeforeEach
     void start() {
         scenario.startAs(OLD);
-        scenario.connect(1).run("CREATE TABLE t (id int); INSERT INTO t VALUES (1); CREATE ROLE ann");
+        scenario.connect(1)
+                .run("CREATE TABLE t (id int); INSERT INTO t VALUES (1); CREATE ROLE ann");
     }
 
     @AfterEach
@@ -50,15 +52,23 @@ final class HeldUpgradeTest {
 
         assertThat(scenario.connect(1).query("SET ROLE ann; " + CONFIRM)).isEqualTo("ERROR 42501");
         assertThat(scenario.connect(1).query("BEGIN; " + CONFIRM)).isEqualTo("ERROR 25001");
-        assertThat(scenario.connect(1).query("DO $$BEGIN " + CONFIRM + ";END$$")).isEqualTo("ERROR 25001");
+        assertThat(scenario.connect(1).query("DO $$BEGIN " + CONFIRM + ";END$$"))
+                .isEqualTo("ERROR 25001");
         Connection operator = scenario.connect(3);
         operator.run(CONFIRM);
         assertThat(versions()).containsOnly(NEW.newest());
         operator.run(CONFIRM);
-        assertThat(operator.takeNotices()).singleElement().asString().contains("already at version");
+        assertThat(operator.takeNotices())
+                .singleElement()
+                .asString()
+                .contains("already at version");
 
         restart(NEW, 2);
-        assertThat(scenario.world.runUntil(() -> convertedBytes(2) > 0 || convertedBytes(1) > 0, Duration.ofMinutes(1))).isTrue();
+        assertThat(
+                        scenario.world.runUntil(
+                                () -> convertedBytes(2) > 0 || convertedBytes(1) > 0,
+                                Duration.ofMinutes(1)))
+                .isTrue();
         assertThat(scenario.connect(2).query("SELECT count(*) FROM t")).isEqualTo("4");
     }
 
@@ -81,7 +91,10 @@ final class HeldUpgradeTest {
         // The oracle's leader learns of the rise first.
         NodeId late = new NodeId(cluster.node(new NodeId(1)).tso().leader().value() % 3 + 1);
         Promise<String> confirmed = scenario.connect(late.value() % 3 + 1).start(CONFIRM);
-        assertThat(scenario.world.runUntil(() -> versions().contains(NEW.newest()), Duration.ofSeconds(10))).isTrue();
+        assertThat(
+                        scenario.world.runUntil(
+                                () -> versions().contains(NEW.newest()), Duration.ofSeconds(10)))
+                .isTrue();
         assertThat(cluster.node(late).env().clusterVersion()).isEqualTo(OLD.newest());
         cluster.losePowerAndRestart(late);
 
@@ -107,7 +120,8 @@ final class HeldUpgradeTest {
         client.run("INSERT INTO t VALUES (2)");
         scenario.world.runFor(Duration.ofSeconds(15));
         assertThat(versions()).containsOnly(OLD.newest());
-        assertThat(client.query("ALTER SYSTEM SET max_transaction_age = '2h'")).isEqualTo("ERROR 0A000");
+        assertThat(client.query("ALTER SYSTEM SET max_transaction_age = '2h'"))
+                .isEqualTo("ERROR 0A000");
         assertThat(List.of(1, 2, 3)).allMatch(node -> convertedBytes(node) == 0);
     }
 

@@ -1,0 +1,5 @@
+/// The audit log of logins and DDL. It never has a password or the message of an error, which may quote one.
+@NullMarked
+package io.quorate.sql.session.audit;
+
+import org.jspecify.annotations.NullMarked;

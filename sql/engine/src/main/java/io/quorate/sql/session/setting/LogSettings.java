@@ -1,0 +1,136 @@
+package io.quorate.sql.session.setting;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Catalog;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Applies the cluster settings for logging on one node. Where the cluster has no value, the node's own option counts. Thread-safe.
+public final class LogSettings {
+    public static final String LEVEL = "log_min_messages";
+    private static final String SLOW = "log_min_duration_statement";
+    private static final String CONNECTIONS = "log_connections";
+    private static final String STATEMENT = "log_statement";
+    private static final NumberRule DURATION = new NumberRule(true, "ms", -1, Integer.MAX_VALUE);
+
+    static final List<SettingDefinition> DEFINITIONS =
+            List.of(
+                    define(LEVEL, "warning", LogSettings::acceptLevel),
+                    define(SLOW, "-1", DURATION),
+                    define(CONNECTIONS, "off", ValueRule.bool()),
+                    define(STATEMENT, "none", LogSettings::acceptStatements));
+
+    private final Supplier<@Nullable Catalog> catalog;
+    private volatile long ownSlowMillis = -1;
+    private volatile long slowMillis = -1;
+    private @Nullable Level level; // guarded by this
+    private @Nullable Consumer<@Nullable Level> levelListener; // guarded by this
+
+    /// @param catalog gives null until the node has read one
+    public LogSettings(Supplier<@Nullable Catalog> catalog) {
+        this.catalog = catalog;
+    }
+
+    /// Applies the values of the current catalog.
+    public synchronized void refresh() {
+        String slow = stored(SLOW);
+        slowMillis = slow == null ? ownSlowMillis : DURATION.amount(slow);
+        String name = stored(LEVEL);
+        Level wanted = name == null ? null : levelOf(name);
+        if (levelListener != null && wanted != level) {
+            level = wanted;
+            levelListener.accept(wanted);
+        }
+    }
+
+    /// @param listener gets each new level, or null after a RESET; it must not block
+    public synchronized void onLevel(Consumer<@Nullable Level> listener) {
+        levelListener = listener;
+        refresh();
+    }
+
+    /// False inside an application, which configures logging itself.
+    public synchronized boolean appliesLevel() {
+        return levelListener != null;
+    }
+
+    public void setOwnSlowMillis(long millis) {
+        ownSlowMillis = millis;
+        refresh();
+    }
+
+    /// Statements that take at least this long are logged; -1 for none.
+    public long slowMillis() {
+        return slowMillis;
+    }
+
+    public boolean logsLogins() {
+        return "on".equals(stored(CONNECTIONS));
+    }
+
+    public boolean logsDdl() {
+        return "ddl".equals(stored(STATEMENT));
+    }
+
+    /// The value of a setting that the cluster leaves to the node; null if the node has no option for it.
+    public @Nullable String ownValue(String name) {
+        long millis = ownSlowMillis;
+        return switch (name) {
+            case SLOW -> millis > 0 ? millis + "ms" : Long.toString(millis);
+            case LEVEL -> nameOfLevel(LoggerFactory.getLogger("io.quorate"));
+            default -> null;
+        };
+    }
+
+    private @Nullable String stored(String name) {
+        Catalog current = catalog.get();
+        return current == null ? null : current.settings().get(name);
+    }
+
+    private static String nameOfLevel(Logger logger) {
+        if (logger.isInfoEnabled()) {
+            return logger.isDebugEnabled() ? "debug" : "info";
+        }
+        return logger.isWarnEnabled() ? "warning" : "error";
+    }
+
+    /// Maps PostgreSQL's levels, and the `warn` of QUORATE_LOG. Null for any other word.
+    private static @Nullable Level levelOf(String name) {
+        return switch (name) {
+            case "debug", "debug1", "debug2", "debug3", "debug4", "debug5" -> Level.DEBUG;
+            case "info", "notice" -> Level.INFO;
+            case "warn", "warning" -> Level.WARN;
+            case "error", "log", "fatal", "panic" -> Level.ERROR;
+            default -> null;
+        };
+    }
+
+    private static String acceptLevel(ValueRule.Input input) {
+        if (levelOf(input.folded()) == null) {
+            throw input.invalid().withHint("Use debug, info, warning or error.");
+        }
+        return input.folded();
+    }
+
+    private static String acceptStatements(ValueRule.Input input) {
+        if (List.of("mod", "all").contains(input.folded())) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "parameter \"%s\" set to \"%s\" is not supported"
+                                    .formatted(input.name(), input.value()))
+                    .withHint(
+                            "Use ddl. With log_min_duration_statement = 0, all statements are logged.");
+        }
+        return ValueRule.oneOf("none", "ddl").accept(input);
+    }
+
+    private static SettingDefinition define(String name, String value, ValueRule rule) {
+        return new SettingDefinition(name, value, SettingDefinition.Effect.READ_ONLY, rule);
+    }
+}
