@@ -1,18 +1,20 @@
 package io.quorate.embedded;
 
-import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.MachineTasks;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Turns;
 import io.quorate.pgwire.CommitFaults;
+import io.quorate.server.internal.fault.FaultInjector;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.SharedHeap;
 import io.quorate.server.node.StorageConfig;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,17 +31,25 @@ final class EmbeddedNode {
     private volatile int port;
     private volatile @Nullable Run run;
 
+    /// Whether a stall was injected in this run. It outlasts the repair, which may race with the node's decision to end.
+    private volatile boolean wasStalled;
+
+    private volatile boolean hasEndedOnStall;
+
     /// What the nodes of a cluster have in common.
     ///
     /// @param halts is told when a node stops by itself
+    /// @param onStall is run instead if an injected stall of its disk is the reason; it must not block
     record Shared(
             List<NodeId> ids,
             FaultyNetwork network,
+            FaultInjector injector,
             Turns turns,
             SharedHeap heap,
             StorageConfig storage,
             CommitFaults commits,
-            MachineEnv.Halt halts) {}
+            MachineEnv.Halt halts,
+            Runnable onStall) {}
 
     private record Run(NodeThreads threads, FaultyNetwork.Port network, QuorateNode node) {}
 
@@ -63,7 +73,7 @@ final class EmbeddedNode {
 
     boolean isRunning() {
         Run current = run;
-        return current != null && !current.threads().isPaused();
+        return current != null && !current.threads().isPaused() && !hasEndedOnStall;
     }
 
     /// In a new cluster it returns only once the other nodes start too.
@@ -73,6 +83,8 @@ final class EmbeddedNode {
 
     /// @param aborted ends the wait for the other nodes when it completes
     void start(CompletableFuture<?> aborted) {
+        wasStalled = false;
+        hasEndedOnStall = false;
         NodeThreads threads =
                 new NodeThreads(
                         new MachineTasks(
@@ -80,7 +92,7 @@ final class EmbeddedNode {
         aborted.thenRun(threads::abortStart);
         FaultyNetwork.Port network = shared.network().port(id, threads);
         MachineEnv plain = MachineEnv.of(id, directory, network, shared.turns(), this::halt);
-        Env env =
+        MachineEnv env =
                 new MachineEnv(
                         id,
                         plain.clock(),
@@ -95,7 +107,7 @@ final class EmbeddedNode {
         try {
             node =
                     new QuorateNode(
-                            env,
+                            shared.injector().wrap(env),
                             CLUSTER_ID,
                             shared.ids(),
                             NodeFaults.NONE,
@@ -117,6 +129,27 @@ final class EmbeddedNode {
         }
     }
 
+    void slowDisk(Duration perSync) {
+        requireRun();
+        shared.injector().slowDisk(id, perSync);
+    }
+
+    void stallDisk() {
+        requireRun();
+        wasStalled = true;
+        shared.injector().stallDisk(id);
+    }
+
+    void slowDown(Duration pause) {
+        requireRun();
+        shared.injector().slowNode(id, pause);
+    }
+
+    /// Whether it has ended itself because of an injected stall, and has yet to be [killed][#kill].
+    boolean hasEndedOnStall() {
+        return isUp() && hasEndedOnStall;
+    }
+
     void pause() {
         requireRun().threads().pause();
     }
@@ -135,6 +168,7 @@ final class EmbeddedNode {
         Run last = requireRun();
         run = null;
         last.network().detach();
+        shared.injector().repair(id);
         last.node().dropClients();
         last.threads().resume();
         try {
@@ -149,7 +183,12 @@ final class EmbeddedNode {
         if (current != null) {
             current.network().detach();
         }
-        shared.halts().halt(node, reason, cause);
+        if (wasStalled && cause instanceof IOException && reason.contains("stalled")) {
+            hasEndedOnStall = true;
+            shared.onStall().run();
+        } else {
+            shared.halts().halt(node, reason, cause);
+        }
     }
 
     private Run requireRun() {

@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Turns;
 import io.quorate.region.SplitConfig;
+import io.quorate.server.internal.fault.FaultInjector;
 import io.quorate.server.node.SharedHeap;
 import io.quorate.server.node.StorageConfig;
 import java.net.URLEncoder;
@@ -13,6 +14,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -55,6 +57,7 @@ public final class QuorateCluster implements AutoCloseable {
     private final Path directory;
     private final boolean isTemporary;
     private final FaultyNetwork network = new FaultyNetwork();
+    private final FaultInjector injector = new FaultInjector();
     private final ArmedFaults faults = new ArmedFaults();
     private final List<EmbeddedNode> nodes = new ArrayList<>();
     private final Queue<IllegalStateException> halts = new ConcurrentLinkedQueue<>();
@@ -103,6 +106,7 @@ public final class QuorateCluster implements AutoCloseable {
                 new EmbeddedNode.Shared(
                         ids,
                         network,
+                        injector,
                         Turns.ofThisProcess(),
                         SharedHeap.of(NODES),
                         new StorageConfig(split, STORAGE_BYTES),
@@ -111,7 +115,8 @@ public final class QuorateCluster implements AutoCloseable {
                                 halts.add(
                                         new IllegalStateException(
                                                 "node " + node.value() + " halted: " + reason,
-                                                cause)));
+                                                cause)),
+                        () -> Thread.startVirtualThread(this::killEndedNodes));
         ids.forEach(
                 id -> nodes.add(new EmbeddedNode(id, directory.resolve(id.toString()), shared)));
     }
@@ -223,9 +228,44 @@ public final class QuorateCluster implements AutoCloseable {
         network.separate(Set.of(node(node).id()));
     }
 
-    /// Ends the partition.
+    /// Cuts the link between two nodes, which both still reach the third: a partial partition.
+    public void cutLink(int one, int other) {
+        cutOneWay(one, other);
+        cutOneWay(other, one);
+    }
+
+    /// Drops what one node sends to another, replies included. The opposite direction still works.
+    public void cutOneWay(int from, int to) {
+        injector.cut(node(from).id(), node(to).id());
+    }
+
+    /// Delays both directions of a link, by at most 10 s. Zero ends the fault.
+    public void slowLink(int one, int other, Duration eachWay) {
+        injector.delay(node(one).id(), node(other).id(), eachWay);
+        injector.delay(node(other).id(), node(one).id(), eachWay);
+    }
+
+    /// Ends the partition and all faults of links.
     public void heal() {
         network.separate(Set.of());
+        injector.repairLinks();
+    }
+
+    /// Adds at most 10 s to each sync of the node's Raft log. Zero or a restart ends the fault.
+    public synchronized void slowDisk(int node, Duration perSync) {
+        node(node).slowDisk(perSync);
+    }
+
+    /// No sync of the node's Raft log returns. After 20 s the node ends itself, and is down as after [#kill].
+    /// [#slowDisk] or a restart ends the stall.
+    public synchronized void stallDisk(int node) {
+        node(node).stallDisk();
+    }
+
+    /// Starves a node of CPU: in turns it stops for this long, at most 10 s, and runs for a tenth of that. Zero or a restart
+    /// ends the fault.
+    public synchronized void slowNode(int node, Duration pause) {
+        node(node).slowDown(pause);
     }
 
     /// The next transaction that writes commits, but its connection breaks before the reply. It may be a transaction
@@ -243,13 +283,16 @@ public final class QuorateCluster implements AutoCloseable {
         faults.conflicts.set(count);
     }
 
-    /// Undoes all faults, and returns when every node answers. Throws if a node has halted by itself.
+    /// Undoes all faults, and returns when every node answers. Throws if a node has halted by itself, other than
+    /// after [#stallDisk].
     public synchronized void recover() {
         requireOpen();
         requireNoHalt();
         faults.conflicts.set(0);
         faults.lostReplies.set(0);
         heal();
+        injector.repairAll();
+        killEndedNodes();
         nodes.stream().filter(EmbeddedNode::isUp).forEach(EmbeddedNode::resume);
         startTogether(nodes.stream().filter(node -> !node.isUp()).toList());
         nodes.forEach(this::awaitAnswer);
@@ -265,12 +308,18 @@ public final class QuorateCluster implements AutoCloseable {
         }
     }
 
+    /// Closes the nodes that ended on a stalled disk, as the exit of their process would.
+    private synchronized void killEndedNodes() {
+        nodes.stream().filter(EmbeddedNode::hasEndedOnStall).forEach(EmbeddedNode::kill);
+    }
+
     private void stop() {
         isClosed = true;
         List<EmbeddedNode> up = nodes.stream().filter(EmbeddedNode::isUp).toList();
         try {
             // Sessions roll back at once while the other nodes still answer.
             heal();
+            injector.repairAll();
             up.forEach(EmbeddedNode::resume);
             inParallel(up, EmbeddedNode::dropClients);
             inParallel(up, EmbeddedNode::kill);
@@ -367,10 +416,19 @@ public final class QuorateCluster implements AutoCloseable {
     private boolean isAvailable(EmbeddedNode node) {
         long reached =
                 nodes.stream()
-                        .filter(other ->
-                                other.isRunning() && network.connects(node.id(), other.id()))
+                        .filter(other -> canVote(other) && areConnected(node.id(), other.id()))
                         .count();
-        return node.isRunning() && reached > NODES / 2;
+        return canVote(node) && reached > NODES / 2;
+    }
+
+    private boolean canVote(EmbeddedNode node) {
+        return node.isRunning() && !injector.isStalled(node.id());
+    }
+
+    private boolean areConnected(NodeId one, NodeId other) {
+        return network.connects(one, other)
+                && !injector.isCut(one, other)
+                && !injector.isCut(other, one);
     }
 
     private static DataSource configured(

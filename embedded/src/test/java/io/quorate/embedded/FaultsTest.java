@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.embedded.junit.QuorateTest;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -15,6 +16,10 @@ import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each test leaves its faults to the extension, and creates the same table in its own database.
 @QuorateTest
@@ -73,6 +78,58 @@ class FaultsTest {
     }
 
     @Test
+    void aMajorityCommitsBesideAStalledDisk() throws SQLException {
+        int leader = cluster.leaderOf("\"my item\"");
+        int stalled = leader % QuorateCluster.NODES + 1;
+        cluster.stallDisk(stalled);
+        run(database, "INSERT INTO \"my item\" VALUES (2)");
+        cluster.restart(stalled);
+        assertThat(run(cluster.dataSource(stalled), "SELECT sum(id) FROM \"my item\""))
+                .isEqualTo("3");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void aNodeWithAStalledDiskEndsAndIsRecovered() throws SQLException {
+        int leader = cluster.leaderOf("\"my item\"");
+        try (Connection doomed = cluster.dataSource(leader).getConnection()) {
+            run(doomed, "BEGIN; SELECT 1");
+            cluster.stallDisk(leader);
+            assertThat(failure(doomed, "SELECT pg_sleep(120)")).isEqualTo("08006");
+        }
+        run(database, "INSERT INTO \"my item\" VALUES (2)");
+        cluster.recover();
+        assertThat(run(cluster.dataSource(leader), "SELECT sum(id) FROM \"my item\""))
+                .isEqualTo("3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"slow disk", "slow node", "slow links", "one way", "partial"})
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    @Timeout(120)
+    void leadersLeaveANodeThatIsWorseOff(String fault) throws SQLException {
+        int leader = cluster.leaderOf("\"my item\"");
+        int next = leader % QuorateCluster.NODES + 1;
+        int third = next % QuorateCluster.NODES + 1;
+        Duration delay = Duration.ofMillis(300);
+        switch (fault) {
+            case "slow disk" -> cluster.slowDisk(leader, delay);
+            case "slow node" -> cluster.slowNode(leader, delay);
+            case "slow links" ->
+                    List.of(next, third).forEach(peer -> cluster.slowLink(leader, peer, delay));
+            case "one way" -> cluster.cutOneWay(leader, next);
+            default -> cluster.cutLink(leader, next);
+        }
+        while (cluster.leaderOf("\"my item\"") == leader
+                && !Thread.currentThread().isInterrupted()) {
+            run(cluster.dataSource(third), "SELECT pg_sleep(0.5)");
+        }
+        run(cluster.dataSource(next), "INSERT INTO \"my item\" VALUES (2)");
+        assertThat(run(cluster.dataSource(third), "SELECT sum(id) FROM \"my item\""))
+                .isEqualTo("3");
+    }
+
+    @Test
     void aCommitWhoseReplyIsDroppedHasHappened() throws SQLException {
         for (String write :
                 List.of(
@@ -103,6 +160,11 @@ class FaultsTest {
     @Test
     void badArgumentsAreExplained() {
         assertThatThrownBy(() -> cluster.kill(0)).hasMessage("the nodes are 1 to 3, not 0");
+        assertThatThrownBy(() -> cluster.cutLink(2, 2)).hasMessageContaining("two different nodes");
+        assertThatThrownBy(() -> cluster.slowDisk(1, Duration.ofMillis(-1)))
+                .hasMessageContaining("0 to 10 seconds");
+        assertThatThrownBy(() -> cluster.slowLink(1, 2, Duration.ofDays(1)))
+                .hasMessageContaining("0 to 10 seconds");
         assertThatThrownBy(() -> cluster.killLeaderOf("missing"))
                 .hasMessageContaining("does not exist");
         assertThatThrownBy(() -> cluster.leaderOf("t; DROP TABLE \"my item\""))

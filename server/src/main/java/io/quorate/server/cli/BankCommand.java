@@ -62,7 +62,7 @@ final class BankCommand implements Callable<Integer> {
     @Option(
             names = "--console",
             description =
-                    "run each node as a process of its own, and serve a page with the live total and buttons to kill, pause and partition nodes")
+                    "run each node as a process of its own, and serve a page with the live total and buttons to kill, pause, slow and partition nodes")
     private boolean console;
 
     @Option(
@@ -87,6 +87,49 @@ final class BankCommand implements Callable<Integer> {
             description = "as --kill-every, but cut the node off from the others for five seconds",
             defaultValue = "0")
     private int partitionEverySeconds;
+
+    @Option(
+            names = "--slow-disk-every",
+            paramLabel = "S",
+            description = "as --kill-every, but add 700 ms to each sync of its log for 20 seconds",
+            defaultValue = "0")
+    private int slowDiskEverySeconds;
+
+    @Option(
+            names = "--stall-disk-every",
+            paramLabel = "S",
+            description = "as --kill-every, but block its syncs until the node ends itself",
+            defaultValue = "0")
+    private int stallDiskEverySeconds;
+
+    @Option(
+            names = "--slow-node-every",
+            paramLabel = "S",
+            description = "as --kill-every, but starve the node of CPU for 20 seconds",
+            defaultValue = "0")
+    private int slowNodeEverySeconds;
+
+    @Option(
+            names = "--slow-link-every",
+            paramLabel = "S",
+            description = "as --kill-every, but delay its links by 200 ms each way for 20 seconds",
+            defaultValue = "0")
+    private int slowLinkEverySeconds;
+
+    @Option(
+            names = "--one-way-partition-every",
+            paramLabel = "S",
+            description =
+                    "as --kill-every, but drop all that it sends to other nodes for 20 seconds",
+            defaultValue = "0")
+    private int oneWayPartitionEverySeconds;
+
+    @Option(
+            names = "--partial-partition-every",
+            paramLabel = "S",
+            description = "as --kill-every, but cut its link to one other node for 20 seconds",
+            defaultValue = "0")
+    private int partialPartitionEverySeconds;
 
     @Option(
             names = "--isolation",
@@ -152,6 +195,12 @@ final class BankCommand implements Callable<Integer> {
         outages.put(Outage.KILL, killEverySeconds);
         outages.put(Outage.PAUSE, pauseEverySeconds);
         outages.put(Outage.PARTITION, partitionEverySeconds);
+        outages.put(Outage.SLOW_DISK, slowDiskEverySeconds);
+        outages.put(Outage.STALLED_DISK, stallDiskEverySeconds);
+        outages.put(Outage.SLOW_NODE, slowNodeEverySeconds);
+        outages.put(Outage.SLOW_LINK, slowLinkEverySeconds);
+        outages.put(Outage.ONE_WAY_PARTITION, oneWayPartitionEverySeconds);
+        outages.put(Outage.PARTIAL_PARTITION, partialPartitionEverySeconds);
         outages.values().removeIf(seconds -> seconds == 0);
         return outages;
     }

@@ -74,6 +74,10 @@ final class BankConsole implements DemoNodes.Console {
             case "GET /api/session" -> Json.ok(Map.of("demo", true, "monitor", true));
             case "GET /api/bank" -> Json.ok(bank.state());
             case "POST /api/bank/outage" -> disrupt(request);
+            case "POST /api/bank/repair" -> {
+                bank.repair();
+                yield Json.ok(Map.of());
+            }
             case "POST /api/bank/finish" -> {
                 bank.finish();
                 yield Json.ok(Map.of());
@@ -100,7 +104,8 @@ final class BankConsole implements DemoNodes.Console {
         if (outage == null || !node.matches("[1-9]") || Integer.parseInt(node) > bank.nodeCount()) {
             return Response.text(
                     400,
-                    "send a JSON object with a kind (KILL, PAUSE or PARTITION) and a node's number");
+                    "send a JSON object with a node's number and a kind, one of "
+                            + List.of(Outage.values()));
         }
         return bank.disrupt(outage, Integer.parseInt(node))
                 ? Json.ok(Map.of())

@@ -4,6 +4,7 @@ import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Turns;
 import io.quorate.server.cli.backup.ScheduleOptions;
+import io.quorate.server.internal.fault.FaultCommands;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.net.TcpNetwork;
 import io.quorate.server.node.FaultInjectionMarker;
@@ -127,6 +128,12 @@ final class NodeCommand implements Callable<Integer> {
             description = "break a rule of the database; for the demo's own nodes")
     private @Nullable String fault;
 
+    @Option(
+            names = "--faults-from-stdin",
+            hidden = true,
+            description = "slow its disk, threads and links on command; for the demo's own nodes")
+    private boolean takesFaults;
+
     @Override
     public Integer call() throws IOException {
         monitoring.openLog(Objects.requireNonNull(spec).commandLine());
@@ -183,7 +190,7 @@ final class NodeCommand implements Callable<Integer> {
         CountDownLatch waiting = Running.announceWait(found.directory().members().toString());
         QuorateNode node =
                 new QuorateNode(
-                        env,
+                        takesFaults ? FaultCommands.follow(System.in, env) : env,
                         clusterId,
                         found.self(),
                         found.directory(),

@@ -3,11 +3,20 @@ import {chart, legend} from './chart.js';
 import {h} from './dom.js';
 import {badge, button, card, count, empty, nodeName, plural, table, tiles} from './parts.js';
 
-const OUTAGES = {
+const CLEAN = {
   KILL: {verb: 'Kill', state: 'killed', hint: 'kill -9, then start it again'},
   PAUSE: {verb: 'Pause', state: 'paused', hint: 'Freeze the process for five seconds'},
   PARTITION: {verb: 'Partition', state: 'partitioned', hint: 'Cut it off from the other nodes for five seconds'},
 };
+const GRAY = {
+  SLOW_DISK: {verb: 'Slow disk', state: 'slow disk', hint: 'Add 700 ms to each sync for 20 seconds'},
+  STALLED_DISK: {verb: 'Stalled disk', state: 'stalled disk', hint: 'Block its syncs until it ends itself, then start it again'},
+  SLOW_NODE: {verb: 'Slow CPU', state: 'slow node', hint: 'Stop it for 500 ms and run it for 50 ms, in turns, for 20 seconds'},
+  SLOW_LINK: {verb: 'Slow links', state: 'slow links', hint: 'Delay its links by 200 ms each way for 20 seconds'},
+  ONE_WAY_PARTITION: {verb: 'One-way cut', state: 'cut one way', hint: 'Drop all that it sends to other nodes for 20 seconds'},
+  PARTIAL_PARTITION: {verb: 'Partial cut', state: 'partly cut', hint: 'Cut its link to the next node for 20 seconds'},
+};
+const OUTAGES = {...CLEAN, ...GRAY};
 const TRANSFERS = [{key: 'transfers', label: 'transfers', tone: 'accent', filled: true}];
 const TOTAL = [{key: 'total', label: 'audited total', tone: 'good'}];
 
@@ -27,9 +36,11 @@ function nodeCard(bank, id) {
   const state = current?.node !== id ? badge('good', 'running')
     : current.ended == null ? badge('bad', OUTAGES[current.kind].state) : badge('warn', 'catching up');
   return h('section.card',
-    h('div.title', h('div.row', h('h2', nodeName(id)), state)),
+    h('div.title', h('div.row', h('h2', nodeName(id)), state),
+      button('button', 'repair', `${id}`,
+        {'aria-label': `Repair node ${id}`, disabled: current?.node !== id || current.ended != null}, 'Repair now')),
     h('div.row', Object.entries(OUTAGES).map(([kind, {verb, hint}]) => button('button', 'disrupt', `${kind} ${id}`,
-      {title: hint, 'aria-label': `${verb} node ${id}`, disabled: current != null || bank.isOver}, verb))));
+      {title: hint, 'aria-label': `${verb} ${kind in GRAY ? 'on ' : ''}node ${id}`, disabled: current != null || bank.isOver}, verb))));
 }
 
 function render(bank) {
@@ -51,7 +62,7 @@ function render(bank) {
       ['Unknown outcomes', count(bank.unknownOutcomes)],
     ]),
     card('Outages', 'One at a time: each node recovers by itself', bank.outages.length === 0
-      ? empty('Kill, pause or partition a node, and watch the total.')
+      ? empty('Kill, pause, slow or partition a node, and watch the total.')
       : table([
         {title: 'At', cell: outage => seconds(outage.began)},
         {title: 'Node', cell: outage => nodeName(outage.node)},
@@ -68,4 +79,6 @@ function disrupt(argument) {
   return post('bank/outage', {kind, node});
 }
 
-export default {title: 'Bank', load: () => get('bank'), render, actions: {disrupt, finish: () => post('bank/finish')}};
+const actions = {disrupt, repair: () => post('bank/repair'), finish: () => post('bank/finish')};
+
+export default {title: 'Bank', load: () => get('bank'), render, actions};

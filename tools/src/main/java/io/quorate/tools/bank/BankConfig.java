@@ -64,6 +64,11 @@ public record BankConfig(
         return console || !outages.isEmpty();
     }
 
+    /// Whether an outage may need more than a signal to a process.
+    boolean injectsFaults() {
+        return console || !List.of(Outage.KILL, Outage.PAUSE).containsAll(outages.keySet());
+    }
+
     private static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw new IllegalStateException(otherwise);
@@ -72,14 +77,26 @@ public record BankConfig(
 
     /// What the demo does to a node.
     public enum Outage {
-        KILL("--kill-every"),
-        PAUSE("--pause-every"),
-        PARTITION("--partition-every");
+        KILL("--kill-every", "kills"),
+        PAUSE("--pause-every", "pauses"),
+        PARTITION("--partition-every", "partitions"),
+        SLOW_DISK("--slow-disk-every", "slow disks"),
+        STALLED_DISK("--stall-disk-every", "stalled disks"),
+        SLOW_NODE("--slow-node-every", "slow nodes"),
+        SLOW_LINK("--slow-link-every", "slow links"),
+        ONE_WAY_PARTITION("--one-way-partition-every", "one-way partitions"),
+        PARTIAL_PARTITION("--partial-partition-every", "partial partitions");
 
         private final String option;
+        private final String plural;
 
-        Outage(String option) {
+        Outage(String option, String plural) {
             this.option = option;
+            this.plural = plural;
+        }
+
+        String plural() {
+            return plural;
         }
     }
 

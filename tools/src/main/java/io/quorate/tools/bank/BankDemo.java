@@ -120,11 +120,7 @@ public final class BankDemo {
         }
         if (config.hasProcesses()) {
             return new NodeProcesses(
-                    server.mainClass(),
-                    config.nodes(),
-                    data,
-                    fault,
-                    config.console() || config.outages().containsKey(BankConfig.Outage.PARTITION));
+                    server.mainClass(), config.nodes(), data, fault, config.injectsFaults());
         }
         return server.embed(config.nodes(), data, fault);
     }

@@ -91,6 +91,11 @@ public final class LiveBank {
         return !clock.isOver() && faults.outages().begin(outage, node);
     }
 
+    /// Ends the current outage early, if there is one.
+    public void repair() {
+        faults.repair();
+    }
+
     /// Ends the run early. The books are checked as usual.
     public void finish() {
         clock.end();
@@ -99,7 +104,8 @@ public final class LiveBank {
     /// The HTTP port of a node that has no outage.
     public int liveHttpPort() {
         OutageLog.Entry current = faults.outages().current();
-        return nodes.httpPort(current != null && current.node() == 1 ? 1 : 0);
+        // A partial partition also affects the node after the victim, so take the one before it.
+        return nodes.httpPort(current == null ? 0 : Math.floorMod(current.node() - 2, nodeCount()));
     }
 
     /// Takes a sample each second until the run is over.

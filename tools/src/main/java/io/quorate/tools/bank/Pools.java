@@ -52,7 +52,12 @@ final class Pools implements AutoCloseable {
 
     /// The number of some node that is not known to be down; of any if all are.
     int pickNode() {
-        int first = ThreadLocalRandom.current().nextInt(pools.size());
+        return pickNode(ThreadLocalRandom.current().nextInt(pools.size()));
+    }
+
+    /// The same node for a client each time, unless it is known to be down. So a slow node holds up only its own clients.
+    int pickNode(int client) {
+        int first = client % pools.size();
         long now = System.nanoTime();
         for (int i = 0; i < pools.size(); i++) {
             int node = (first + i) % pools.size();

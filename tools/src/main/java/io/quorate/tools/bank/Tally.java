@@ -2,7 +2,11 @@ package io.quorate.tools.bank;
 
 import io.quorate.tools.bank.BankConfig.Outage;
 import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What the threads of a run count.
 final class Tally {
@@ -20,9 +24,7 @@ final class Tally {
     final LongAdder unknownOutcomes = new LongAdder();
 
     final LongAdder audits = new LongAdder();
-    private final LongAdder kills = new LongAdder();
-    private final LongAdder pauses = new LongAdder();
-    private final LongAdder partitions = new LongAdder();
+    private final Map<Outage, LongAdder> outages = new ConcurrentHashMap<>();
 
     /// Counts an attempt that is known to have failed, under exactly one cause.
     void countRetry(SQLException cause) {
@@ -51,10 +53,14 @@ final class Tally {
     }
 
     LongAdder of(Outage outage) {
-        return switch (outage) {
-            case KILL -> kills;
-            case PAUSE -> pauses;
-            case PARTITION -> partitions;
-        };
+        return outages.computeIfAbsent(outage, _ -> new LongAdder());
+    }
+
+    /// The number of kills, and of each other kind of outage that happened.
+    String describeOutages() {
+        return Stream.of(Outage.values())
+                .filter(outage -> outage == Outage.KILL || of(outage).sum() > 0)
+                .map(outage -> of(outage).sum() + " " + outage.plural())
+                .collect(Collectors.joining(", "));
     }
 }

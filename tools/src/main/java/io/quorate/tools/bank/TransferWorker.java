@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class TransferWorker implements Runnable {
     private static final long AMOUNT_MAX = 20;
 
+    private final int number;
     private final Bank bank;
     private final Pools pools;
     private final TransferLog log;
@@ -31,6 +32,7 @@ final class TransferWorker implements Runnable {
             Tally tally,
             Findings unexpected,
             RunClock clock) {
+        this.number = number;
         this.bank = bank;
         this.pools = pools;
         this.log = log;
@@ -69,7 +71,7 @@ final class TransferWorker implements Runnable {
     /// Up to COMMIT every error means that the transfer did not happen; from then on only some do. The
     /// pool rolls back what was left open, and an error of that changes no fate.
     private Attempt attempt(Transfer transfer) {
-        int node = pools.pickNode();
+        int node = pools.pickNode(number);
         Attempt attempt = null;
         try (Connection connection = pools.connect(node)) {
             bank.transfer(connection, transfer, transfer.id() % 2 == 0);

@@ -1,6 +1,5 @@
 package io.quorate.tools.bank;
 
-import io.quorate.tools.bank.BankConfig.Outage;
 import io.quorate.tools.bank.TransferLog.Fate;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -77,12 +76,10 @@ final class Verdict {
     void print(PrintWriter out, Tally tally, TransferLog log) {
         out.println();
         out.printf(
-                "%d transfers, %d audits, %d kills%s%s; %s%n",
+                "%d transfers, %d audits, %s; %s%n",
                 tally.transfers.sum(),
                 tally.audits.sum(),
-                tally.of(Outage.KILL).sum(),
-                ifAny(tally.of(Outage.PAUSE).sum(), "pauses"),
-                ifAny(tally.of(Outage.PARTITION).sum(), "partitions"),
+                tally.describeOutages(),
                 tally.describeRetries());
         out.printf(
                 "%d unknown outcomes: %d had happened, %d had not%n%n",
@@ -96,9 +93,5 @@ final class Verdict {
         }
         out.printf("%n%s%n", holds() ? "The books balance." : "THE BOOKS DO NOT BALANCE.");
         out.flush();
-    }
-
-    private static String ifAny(long count, String what) {
-        return count == 0 ? "" : ", " + count + " " + what;
     }
 }

@@ -55,6 +55,30 @@ final class BankDemoTest {
         assertThat(output.toString()).contains(" pauses", " partitions");
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void booksBalanceUnderSlowDisksSlowNodesAndBadLinks() {
+        int status =
+                bank(
+                        "--seconds=180",
+                        "--workers=3",
+                        "--slow-disk-every=3",
+                        "--stall-disk-every=3",
+                        "--slow-node-every=3",
+                        "--slow-link-every=3",
+                        "--one-way-partition-every=3",
+                        "--partial-partition-every=3");
+        assertThat(status).as("%s", output).isEqualTo(BOOKS_BALANCE);
+        assertThat(output.toString())
+                .contains(
+                        " slow disks",
+                        " stalled disks",
+                        " slow nodes",
+                        " slow links",
+                        " one-way partitions",
+                        " partial partitions");
+    }
+
     static List<String> brokenRules() {
         return FULL
                 ? List.of("read-latest", "no-lock-check", "lost-secondary")

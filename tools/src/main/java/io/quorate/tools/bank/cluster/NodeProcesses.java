@@ -2,6 +2,7 @@ package io.quorate.tools.bank.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +51,8 @@ public final class NodeProcesses implements BankCluster {
         this(mainClass, count, data, fault, false);
     }
 
-    /// @param isRelayed whether the nodes talk through relays, so that one can be [isolated][#isolate]
+    /// @param isRelayed whether the nodes talk through relays, so that one can be [isolated][#isolate], and take
+    ///     [injected faults][#inject]
     public NodeProcesses(
             String mainClass, int count, Path data, @Nullable String fault, boolean isRelayed) {
         this(arguments -> commandLine(mainClass, arguments), count, data, fault, isRelayed);
@@ -158,6 +160,25 @@ public final class NodeProcesses implements BankCluster {
         Objects.requireNonNull(relays, "only relayed nodes can be isolated").heal();
     }
 
+    /// Sends a line of `FaultCommands`, such as `slow-disk 1 700`, to every running node. A restarted node knows of no fault.
+    public void inject(String command) {
+        Objects.requireNonNull(relays, "only relayed nodes take injected faults");
+        for (Process process : processes) {
+            try {
+                process.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
+                process.getOutputStream().flush();
+            } catch (IOException closed) {
+                // Only a process that is ending closes its input.
+                awaitEnd(process);
+            }
+        }
+    }
+
+    /// Leaves the node out of [#halts] until its next restart.
+    public void expectEnd(int index) {
+        killed.add(index);
+    }
+
     /// Java sends only TERM and KILL.
     private void signal(int index, String name) {
         String command = "kill -s " + name + " " + processes.get(index).pid();
@@ -251,6 +272,9 @@ public final class NodeProcesses implements BankCluster {
         arguments.addAll(List.of("--peers", peers));
         arguments.addAll(List.of("--pg-port", String.valueOf(pgPorts.get(index))));
         arguments.addAll(List.of("--http-port", String.valueOf(httpPort(index))));
+        if (relays != null) {
+            arguments.add("--faults-from-stdin");
+        }
         if (fault != null) {
             arguments.addAll(List.of("--break", fault));
         }
