@@ -19,7 +19,7 @@ follow_leader() {
   local ports node
   read -ra ports <<<"$NODE_PORTS"
   node=$(large_sql Quorate -c "show regions from table pgbench_accounts" |
-    awk -F '|' '$(NF - 3) && ++led[$(NF - 3)] > most { most++; node = $(NF - 3) } END { print node }')
+    awk -F '|' '$4 && ++led[$4] > most { most++; node = $4 } END { print node }')
   leading_port=${ports[node - 1]:-${ports[0]}}
 }
 

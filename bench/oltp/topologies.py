@@ -1,5 +1,6 @@
 """Where the regions' leaders and the clients are."""
 
+import re
 from collections import Counter
 
 from datasets import Dataset
@@ -54,8 +55,8 @@ def _scatter(quorate: System, tables: list[str]) -> None:
 def _leaders(quorate: System, tables: list[str]) -> Counter[int]:
     """How many regions of the tables each node leads; without tables, of all regions."""
     rows = quorate.sql("".join(f"show regions from table {table};" for table in tables) or "show regions")
-    # Columns: region, start_key, end_key, leader, replicas, bytes, requests_per_second. Keys may contain the separator.
-    leaders = {columns[0]: columns[-4] for columns in (row.split("|") for row in rows.splitlines())}
+    # Columns: region, start_key, end_key, leader, replicas and others. Keys may contain the separator.
+    leaders = dict(re.findall(r"^(\d+)\|.*\|(\d*)\|\{[\d,]*\}\|", rows, re.MULTILINE))
     counts = Counter(int(node) for node in leaders.values() if node)
     if not counts:
         raise Failure(f"no region has a leader:\n{rows}")
