@@ -110,15 +110,17 @@ final class SessionParts implements AutoCloseable {
         named = new NamedStatements(memory);
         cursors = new Cursors(transactions, memory, workspaces);
         transactions.completion().addListener(cursors);
+        CachedPlans plans = new CachedPlans(session, services.schemas(), services.plans());
         statements =
                 new RowStatements(
                         session,
-                        new CachedPlans(session, services.schemas(), services.plans()),
+                        plans,
                         new StatementPlanner(
                                 services.binder(),
                                 services.planner(),
                                 services.env(),
                                 services.plans().budget(),
+                                plans,
                                 session,
                                 memory));
         SessionRoutines routines = new SessionRoutines(session);

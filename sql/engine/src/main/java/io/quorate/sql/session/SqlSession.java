@@ -296,7 +296,7 @@ public final class SqlSession
     /// A statement that is all of its text, by which its plan can be cached.
     private StatementHandle prepareWhole(String sql, Statement statement, int[] declared) {
         return StatementKinds.hasPlan(statement)
-                ? planner.prepareAndCache(sql, statement, declared, cachedPlans)
+                ? planner.prepareAndCache(sql, statement, declared)
                 : dispatcher.prepare(sql, statement, session.typesOf(declared));
     }
 

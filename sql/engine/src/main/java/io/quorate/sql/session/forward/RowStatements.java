@@ -36,7 +36,7 @@ public record RowStatements(SessionScope session, CachedPlans cache, StatementPl
                     .withSource(sql);
         }
         return StatementKinds.hasPlan(statement)
-                ? planner.prepareAndCache(sql, statement, declared, cache)
+                ? planner.prepareAndCache(sql, statement, declared)
                 : null;
     }
 }

@@ -81,8 +81,7 @@ public final class PlanSpace {
     /// @param text takes `sql` apart
     public @Nullable CachedPlan find(
             String sql, int[] declared, StatementText text, Principal role) {
-        PlanVariants same = sql.length() > TextKey.LENGTH_MAX ? null : byText.get(sql);
-        CachedPlan found = same == null ? null : same.find(schema, role, declared);
+        CachedPlan found = findText(sql, declared, role);
         if (found != null || !text.take(sql, declared)) {
             return found;
         }
@@ -90,6 +89,12 @@ public final class PlanSpace {
         TextKey closed = shape == null ? null : text.closedTexts(shape.open);
         PlanVariants alike = shape == null || closed == null ? null : shape.plans.get(closed);
         return alike == null ? null : alike.find(schema, role, declared);
+    }
+
+    /// As [#find], without the plans of shapes.
+    public @Nullable CachedPlan findText(String sql, int[] declared, Principal role) {
+        PlanVariants same = sql.length() > TextKey.LENGTH_MAX ? null : byText.get(sql);
+        return same == null ? null : same.find(schema, role, declared);
     }
 
     /// Makes and keeps a plan for the shape of a text that was bound without errors. Null for the first text of a shape, and

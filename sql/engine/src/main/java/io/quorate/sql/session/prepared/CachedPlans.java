@@ -164,6 +164,23 @@ public final class CachedPlans {
         }
     }
 
+    /// Whether a prepared statement is planned in this schema as its text would be with the OIDs of its parameters.
+    boolean serves(StatementHandle handle, Schema schema) {
+        return handle.isCacheable()
+                && schema == session.schema()
+                && handle.parameters().stream()
+                        .allMatch(type -> type.equals(schema.typeByOid(type.oid())))
+                && !handle.hasDomains(schema);
+    }
+
+    /// The plan for exactly the text of a statement that this cache [serves][#serves].
+    @Nullable CachedPlan findText(StatementHandle handle) {
+        PlanSpace space = space();
+        return space == null
+                ? null
+                : space.findText(handle.text(), handle.parameterTypes(), session.principal());
+    }
+
     /// See [PlanSpace#learnText].
     void learnText(String sql, int[] declared, CompiledPlan plan, OpenLiterals literals) {
         PlanSpace space = space();

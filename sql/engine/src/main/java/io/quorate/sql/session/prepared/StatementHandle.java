@@ -67,6 +67,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     private @Nullable String source;
 
     private boolean hasPlan;
+    private boolean isCacheable;
     private boolean writes;
     private long treeBytes;
     private long planBytes;
@@ -120,8 +121,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
                         columnsOf(session, plan.physical().columns()),
                         known,
                         literals);
-        handle.planned(plan, session.searchPath());
-        handle.planBytes = known.bytes();
+        handle.asCacheable().planned(known, session.searchPath());
         handle.sessionLiterals =
                 SessionLiterals.of(text, declared, known, literals.literals(), session.schema());
         handle.parameterTypes =
@@ -173,6 +173,21 @@ public final class StatementHandle implements Prepared, ScriptStatement {
             columns[i] = new Column(session, outputs.get(i));
         }
         return List.of(columns);
+    }
+
+    /// Marks it as all of its text, so that the plan cache may serve it.
+    StatementHandle asCacheable() {
+        isCacheable = true;
+        return this;
+    }
+
+    boolean isCacheable() {
+        return isCacheable;
+    }
+
+    void planned(CachedPlan cached, List<String> searchPath) {
+        planned(cached.plan(), searchPath);
+        planBytes = cached.bytes();
     }
 
     void planned(CompiledPlan newPlan, List<String> searchPath) {

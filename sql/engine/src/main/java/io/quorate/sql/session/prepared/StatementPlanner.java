@@ -33,6 +33,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.build.Statements;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.session.plancache.CachedPlan;
 import io.quorate.sql.session.plancache.PlanChoice.CustomRuns;
 import io.quorate.sql.session.plancache.PlanSpace;
 import io.quorate.sql.session.plancache.RecordedNames;
@@ -62,6 +63,7 @@ public final class StatementPlanner {
     private final SessionMemory memory;
     private final LongAdder plansMade;
     private final ValuePlans valuePlans;
+    private final CachedPlans cache;
 
     // The runs of the optimizer in this session, and their time.
     private long optimizations;
@@ -75,6 +77,7 @@ public final class StatementPlanner {
             Planner planner,
             Env env,
             CacheBudget budget,
+            CachedPlans cache,
             SessionScope session,
             SessionMemory memory) {
         this.binder = binder;
@@ -82,6 +85,7 @@ public final class StatementPlanner {
         clock = env.clock();
         plansMade = env.metrics().counter(PLANS);
         valuePlans = new ValuePlans(session, budget, this::variant);
+        this.cache = cache;
         this.session = session;
         this.memory = memory;
     }
@@ -94,14 +98,13 @@ public final class StatementPlanner {
                         statement,
                         text,
                         declaredTypes,
-                        planUnchecked(statement, schema, declaredTypes)));
+                        planUnchecked(statement, schema, declaredTypes, OpenLiterals.none())));
     }
 
     /// Prepares a statement that is all of its text, and offers its plan to the cache.
     ///
     /// @param declared the type OIDs of the parameters, 0 where the statement decides
-    public StatementHandle prepareAndCache(
-            String sql, Statement statement, int[] declared, CachedPlans cache) {
+    public StatementHandle prepareAndCache(String sql, Statement statement, int[] declared) {
         DeclaredParameters types = session.typesOf(declared);
         return timed(schema -> {
             OpenLiterals literals = OpenLiterals.none();
@@ -121,7 +124,7 @@ public final class StatementPlanner {
             CompiledPlan plan = compile(statement, own);
             plan.forwardability().setLiterals(literals.typed());
             cache.learnText(sql, declared, plan, literals);
-            return StatementHandle.ofRows(session, statement, sql, types, plan);
+            return StatementHandle.ofRows(session, statement, sql, types, plan).asCacheable();
         });
     }
 
@@ -219,7 +222,8 @@ public final class StatementPlanner {
         return plan;
     }
 
-    /// The plan for all values: the handle's own unless something that it depends on has changed.
+    /// The plan for all values: the handle's own unless something that it depends on has changed. A new plan goes
+    /// through the cache, so that ANALYZE or DDL costs one for the node and not one for each session.
     public CompiledPlan genericPlanOf(StatementHandle handle, Schema schema) {
         memory.use(handle);
         CompiledPlan known = handle.planFor(schema, session.searchPath(), session.principal());
@@ -227,7 +231,16 @@ public final class StatementPlanner {
             return known;
         }
         long beganNanos = clock.nanos();
-        CompiledPlan plan = planUnchecked(handle.statement(), schema, declaredOf(handle));
+        boolean isShared = inlined == null && cache.serves(handle, schema);
+        CachedPlan cached = isShared ? cache.findText(handle) : null;
+        OpenLiterals literals = OpenLiterals.none();
+        CompiledPlan plan =
+                cached != null
+                        ? cached.plan()
+                        : planUnchecked(handle.statement(), schema, declaredOf(handle), literals);
+        if (isShared && cached == null) {
+            cache.learnText(handle.text(), handle.parameterTypes(), plan, literals);
+        }
         List<OutputColumn> columns = plan.physical().columns();
         if (!handle.hasColumns(columns)
                 && !handle.changeColumns(session, columns, session.login().client())) {
@@ -236,8 +249,12 @@ public final class StatementPlanner {
                             "cached plan must not change result type")
                     .withRoutine("RevalidateCachedQuery");
         }
-        handle.planned(plan, session.searchPath());
-        handle.plannedIn(clock.nanos() - beganNanos);
+        if (cached != null) {
+            handle.planned(cached, session.searchPath());
+        } else {
+            handle.planned(plan, session.searchPath());
+            handle.plannedIn(clock.nanos() - beganNanos);
+        }
         return plan;
     }
 
@@ -248,7 +265,7 @@ public final class StatementPlanner {
 
     /// A plan to run now, if the session's role may.
     public CompiledPlan plan(Statement statement, Schema schema, DeclaredParameters declaredTypes) {
-        return authorize(planUnchecked(statement, schema, declaredTypes));
+        return authorize(planUnchecked(statement, schema, declaredTypes, OpenLiterals.none()));
     }
 
     /// The plan that fails if a domain refuses a parameter of the handle.
@@ -298,8 +315,10 @@ public final class StatementPlanner {
 
     /// A plan that is authorized before each run.
     private CompiledPlan planUnchecked(
-            Statement statement, Schema schema, DeclaredParameters declaredTypes) {
-        OpenLiterals literals = OpenLiterals.none();
+            Statement statement,
+            Schema schema,
+            DeclaredParameters declaredTypes,
+            OpenLiterals literals) {
         CompiledPlan plan = compile(statement, bind(statement, schema, declaredTypes, literals));
         plan.forwardability().setLiterals(literals.typed());
         return plan;

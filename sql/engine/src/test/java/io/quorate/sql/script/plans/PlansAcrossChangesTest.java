@@ -4,12 +4,16 @@ import static io.quorate.sql.script.Statements.answer;
 import static io.quorate.sql.script.Statements.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.script.LoneNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /// Cached plans, prepared statements and the rows of pg_catalog outlive a schema change only if it cannot affect them.
@@ -194,6 +198,42 @@ final class PlansAcrossChangesTest {
         run(admin, "CREATE INDEX ON t (m)");
         assertThat(answer(admin, "EXPLAIN ANALYZE " + byText)).contains("Plan Source: made anew");
         assertThat(answer(admin, "EXECUTE q").getLast()).isEqualTo("-32400");
+    }
+
+    @Test
+    void sessionsShareThePlanThatReplacesAnOutdatedOne() {
+        run(admin, SCHEMA);
+        List<Supplier<List<String>>> queries = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            queries.add(preparedAs("app"));
+        }
+        Supplier<List<String>> ofOwner = preparedAs(QuorateSql.SUPERUSER);
+
+        run(admin, "ALTER TABLE t ADD extra int DEFAULT 5");
+        long before = node.plansMade();
+        queries.forEach(query -> assertThat(query.get()).containsExactly("(2,2,ok,\"(3,4)\",5)"));
+        assertThat(node.plansMade() - before).isEqualTo(1);
+
+        run(admin, "ALTER TABLE t ENABLE ROW LEVEL SECURITY");
+        assertThat(ofOwner.get()).hasSize(1);
+        queries.forEach(query -> assertThat(query.get()).isEmpty());
+    }
+
+    /// Prepares a query of one row in a new session. The result runs it.
+    private Supplier<List<String>> preparedAs(String role) {
+        Session session = open(engine, QuorateSql.DATABASE);
+        run(session, "SET ROLE " + role);
+        Prepared query = session.prepare("q", "SELECT t::text FROM t WHERE id = $1", new int[0]);
+        session.sync();
+        return () -> {
+            List<String> rows = new ArrayList<>();
+            try (Portal portal =
+                    session.bind(query, List.of(ByteSlice.utf8("2")), new boolean[1])) {
+                portal.execute(0, row -> rows.add(String.valueOf(row[0])));
+            }
+            session.sync();
+            return rows;
+        };
     }
 
     private static List<String> undone(Session session, String sql) {
