@@ -14,6 +14,7 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.lock.LockedValues;
 import io.quorate.txn.read.LockedRows;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,6 +43,7 @@ final class RowLocking {
     private final MutationBuffer buffer;
     private final TransactionLocks locks;
     private final TransactionReads reads;
+    private final LockedValues lockedValues;
 
     /// The locks that the running statement has yet to take: on what it inserted, and where it changed a key.
     /// They are in the order of the writes.
@@ -62,6 +64,7 @@ final class RowLocking {
         this.buffer = buffer;
         this.locks = locks;
         this.reads = reads;
+        lockedValues = new LockedValues(services.env().clock());
     }
 
     boolean isPessimistic() {
@@ -232,7 +235,8 @@ final class RowLocking {
             }
             return null;
         }
-        return takeNewest(key, mode);
+        ByteSlice cached = lockedValues.take(key, locks.held(key), mode);
+        return cached != null ? cached : takeNewest(key, mode);
     }
 
     /// See [io.quorate.txn.internal.InternalTransaction#prefetchLocked].
@@ -241,7 +245,12 @@ final class RowLocking {
         if (!isPessimistic() || !locksInOneStep(key)) {
             return false;
         }
-        snapshots.showNewest(key, takeNewest(key, mode));
+        ByteSlice value = takeNewest(key, mode);
+        HeldLock held = locks.held(key);
+        if (value != null && held != null) {
+            lockedValues.put(key, held, value);
+        }
+        snapshots.showNewest(key, value);
         return true;
     }
 

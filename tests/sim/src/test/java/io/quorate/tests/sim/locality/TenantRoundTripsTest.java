@@ -201,6 +201,32 @@ class TenantRoundTripsTest {
         assertThat(shop.counter(4, FORWARDED)).isEqualTo(forwarded);
     }
 
+    @Test
+    void anUpdateOfALockedRowTakesNoRequest() {
+        String lock = "SELECT balance FROM customers WHERE tenant = $1 AND id = %d FOR UPDATE; ";
+        String update = "UPDATE customers SET balance = 1 WHERE tenant = $1 AND id = %d; ";
+        String locks = "BEGIN; " + lock.formatted(1) + lock.formatted(2);
+        String updates = update.formatted(1) + update.formatted(2);
+        assertThat(cheapest(4, locks + updates + "ROLLBACK", 5, 0))
+                .isEqualTo(cheapest(4, locks + "ROLLBACK", 5, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "FOR UPDATE NOWAIT", "FOR UPDATE"})
+    void anUpdateSeesWhatWasWrittenWhileItsRowWasUnlocked(String secondLock) {
+        String row = " WHERE tenant = 5 AND id = 13 ";
+        String add = "UPDATE customers SET balance = balance + 1" + row + "RETURNING balance::int";
+        shop.ask(4, "BEGIN");
+        shop.ask(4, "SAVEPOINT s");
+        shop.ask(4, "SELECT balance FROM customers" + row + "FOR UPDATE");
+        shop.ask(4, "ROLLBACK TO s");
+        int written = Integer.parseInt(shop.ask(2, add).getFirst());
+        shop.ask(4, "SELECT balance FROM customers" + row + secondLock);
+        assertThat(shop.ask(4, add)).containsExactly(String.valueOf(written + 1));
+        assertThat(shop.ask(4, add)).containsExactly(String.valueOf(written + 2));
+        shop.ask(4, "COMMIT");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -43,7 +43,7 @@ final class LoadedCluster implements AutoCloseable {
     enum Limit {
         /// A row takes processor time on its region's leader.
         CPU,
-        /// A row takes time on every replica, on the one thread that applies entries.
+        /// A row takes time on the disk of every replica, which the appliers of a store share.
         STORAGE,
         /// Rows take no time, and regions have the sizes in `regionBytes`.
         SPACE
@@ -247,6 +247,7 @@ final class LoadedCluster implements AutoCloseable {
         if (limit == Limit.CPU) {
             return engine;
         }
+        long[] diskFreeAtNanos = {0};
         InvocationHandler handler =
                 (_, method, arguments) -> {
                     if (limit == Limit.SPACE) {
@@ -267,7 +268,12 @@ final class LoadedCluster implements AutoCloseable {
                                                                                         ByteSlice
                                                                                                 .EMPTY))))
                                         .count();
-                        env.tasks().sleepNanos(rows * rowNanos);
+                        if (rows > 0) {
+                            diskFreeAtNanos[0] =
+                                    Math.max(diskFreeAtNanos[0], world.nowNanos())
+                                            + rows * rowNanos;
+                            env.tasks().sleepNanos(diskFreeAtNanos[0] - world.nowNanos());
+                        }
                     }
                     return method.invoke(engine, arguments);
                 };

@@ -61,7 +61,7 @@ class ScaleSimTest {
             loaded.load(clients);
             loaded.world.runFor(Duration.ofSeconds(limit == Limit.CPU ? 100 : 15));
             double three = loaded.commitsPerSecond(20);
-            assertThat(three).isGreaterThan(45 * 0.9);
+            assertThat(three).as("%s", loaded).isGreaterThan(45 * 0.9);
 
             loaded.load(0);
             loaded.growTo(12);
