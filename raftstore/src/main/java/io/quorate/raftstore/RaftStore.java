@@ -30,7 +30,10 @@ import io.quorate.raftstore.driver.Replica;
 import io.quorate.raftstore.driver.StoreMetrics;
 import io.quorate.raftstore.driver.StoreThreads;
 import io.quorate.raftstore.driver.WriteTask;
+import io.quorate.raftstore.health.HealthMonitor;
+import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.DiskReserve;
+import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.Proposal;
 import io.quorate.raftstore.internal.RegionPlacement;
@@ -85,6 +88,7 @@ public final class RaftStore implements Closeable {
     private final RaftStoreConfig config;
     private final RaftLog log;
     private final DiskReserve reserve;
+    private final HealthMonitor monitor;
     private final LogWriter writer;
     private final StoreThreads threads;
     private final ConcurrentSkipListMap<GroupId, Replica> replicas = new ConcurrentSkipListMap<>();
@@ -156,6 +160,7 @@ public final class RaftStore implements Closeable {
                         group -> post(group, new LoopEvent.HoldsUpLog(group)));
         this.threads = new StoreThreads(env, config.driver(), writer, files, this::forget);
         this.livenessTask = livenessLoop.start();
+        this.monitor = new HealthMonitor(env, log::diskTotals);
 
         env.network().serve(SnapshotRequest.SERVICE, (_, request) -> receiver.handle(request));
         env.network().serve(TransferStep.SERVICE, (_, step) -> receiver.handle(step));
@@ -398,6 +403,7 @@ public final class RaftStore implements Closeable {
                 new PlacementLoop(
                         env,
                         new PlacedStore(),
+                        monitor,
                         directory,
                         wanted,
                         policy,
@@ -426,6 +432,21 @@ public final class RaftStore implements Closeable {
     public List<NodeHealth> health() {
         PlacementLoop placing = placement;
         return placing == null ? List.of() : placing.health();
+    }
+
+    /// The members' disks, pauses and links, as of the last heartbeats. Never blocks; empty before [#place]. Not a stable API.
+    public ClusterHealth clusterHealth() {
+        return monitor.view();
+    }
+
+    /// As [#clusterHealth], but has the members test their links first. Waits three seconds at most.
+    public ClusterHealth probeHealth() {
+        return monitor.probe();
+    }
+
+    /// Connects the model of health with the layers above. Not a stable API.
+    public HealthModel healthModel() {
+        return monitor;
     }
 
     /// Has [#health] show whether the node is starting, stopping, or else serves its clients. Before [#place].
@@ -627,6 +648,9 @@ public final class RaftStore implements Closeable {
             log.close();
         } catch (IOException e) {
             throw new QuorateException(ErrorCode.IO_ERROR, "cannot close the log", e);
+        } finally {
+            // Last, so that a disk that stalls during the stop still ends the node.
+            monitor.stop();
         }
     }
 

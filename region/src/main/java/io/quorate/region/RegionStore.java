@@ -10,7 +10,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.MemberChange;
-import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.admission.WriteAdmission;
@@ -71,7 +70,6 @@ import io.quorate.tso.api.TimestampOracle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -79,7 +77,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -279,10 +276,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         repeat(
                 "region-admission",
                 WriteAdmission.ROUND_NANOS,
-                () -> {
-                    admission.round(management.nodes());
-                    router.replaceLeaders(silentNodes());
-                });
+                () -> admission.round(management.nodes()));
+        groups.healthModel().onUnresponsive(router::replaceLeaders);
         repeat("region-close", TimestampCloser.ROUND_NANOS, closer::round);
         managers.add(
                 Periodic.startSyncing(
@@ -297,13 +292,6 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
         serveMerges(management, splitter, new RegionLeaders(env, router));
         return router;
-    }
-
-    private Set<NodeId> silentNodes() {
-        return groups.nodes().stream()
-                .filter(each -> each.liveness() != NodeStatus.Liveness.LIVE)
-                .map(each -> each.node().id())
-                .collect(Collectors.toSet());
     }
 
     /// From now on the replicas of each region that is led here are compared once in that time, and a bad one is rebuilt.

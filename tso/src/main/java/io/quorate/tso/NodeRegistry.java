@@ -13,6 +13,7 @@ import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
+import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterUpgrade;
@@ -127,6 +128,16 @@ public final class NodeRegistry implements ClusterNodes, ClusterUpgrade, AutoClo
         status().forEach(status -> all.put(status.node().id(), NodeHealth.of(status)));
         store.health().forEach(health -> all.put(health.status().node().id(), health));
         return List.copyOf(all.values());
+    }
+
+    @Override
+    public ClusterHealth clusterHealth() {
+        return store.clusterHealth();
+    }
+
+    @Override
+    public ClusterHealth probeHealth() {
+        return store.probeHealth();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.clock.PeerClocks;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// One node's share in the oracle: a replica of its group, its service on the network, and the
 /// clients through which this node asks it. One per node; it ends with the node.
 public final class TsoNode {
-    private final PeerClocks clocks;
+    private final HealthModel health;
     private final OracleReplica replica;
     private final OracleChannel channel;
     private final OracleClient oracle;
@@ -35,10 +36,12 @@ public final class TsoNode {
     ///
     /// @param directory told of each change of the cluster map
     public TsoNode(Env env, RaftStore store, List<NodeId> firstVoters, NodeDirectory directory) {
-        clocks = new PeerClocks(env, directory);
+        PeerClocks clocks = new PeerClocks(env, directory);
         replica = new OracleReplica(env, store, firstVoters, directory, clocks);
         OracleLeader leader = new OracleLeader(env, replica, directory, clocks);
         clocks.start(leader::offsetMillis);
+        health = store.healthModel();
+        health.onClocks(clocks);
         env.network().serve(TsoService.service(), (_, request) -> leader.handle(request));
         channel = new OracleChannel(env, replica, leader, () -> candidates(store, directory));
         oracle = new OracleClient(env, channel);
@@ -88,6 +91,6 @@ public final class TsoNode {
 
     /// Stops reading the other nodes' clocks. The replica ends with its store.
     public void stop() {
-        clocks.close();
+        health.onClocks(null);
     }
 }

@@ -67,6 +67,7 @@ public enum ClusterFeature {
     HASH_SHARDING(4, "a hash-sharded key"),
     COLOCATION(4, "co-location"),
     LEADER_ZONES(4, "a preferred zone"),
+    HEALTH_REPORTS(4, "a report on disks and links"),
     ;
 
     private final int since;

@@ -329,6 +329,11 @@ public final class QuorateNode implements AutoCloseable {
         regions.checkReplicasEvery(interval);
     }
 
+    /// Sets for how long a write to the Raft log may hang before the node halts; zero for no limit. The default is 20 s.
+    public void haltAfterDiskStall(Duration timeout) {
+        raft.healthModel().haltAfterStall(timeout);
+    }
+
     /// What an HTTP port serves of this node.
     public NodeMonitor monitor() {
         return monitor;

@@ -50,7 +50,9 @@ public record NodeHealth(
         /// Is not ready, and waits for its clients to leave or hands over its leaders.
         DRAINING,
         /// Has no clients, and has handed over what it could. It still replicates.
-        DRAINED;
+        DRAINED,
+        /// Answers, but its disk has stalled. It ends if that lasts.
+        STALLED;
 
         public boolean isAnswering() {
             return this != UNREACHABLE && this != DEAD;

@@ -1,6 +1,7 @@
 package io.quorate.raftstore.log;
 
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.Disk;
 import io.quorate.common.env.Disk.DiskFile;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
@@ -32,6 +33,7 @@ final class LogRecovery {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
 
     private final Env env;
+    private final Disk disk;
     private final LogConfig config;
     private final GroupLog.Segments source;
     private final TreeMap<GroupId, GroupLog> groups = new TreeMap<>();
@@ -42,8 +44,9 @@ final class LogRecovery {
     private SegmentContents current = new SegmentContents(0);
     private long nextLsn = 1;
 
-    LogRecovery(Env env, LogConfig config, GroupLog.Segments source) {
+    LogRecovery(Env env, Disk disk, LogConfig config, GroupLog.Segments source) {
         this.env = env;
+        this.disk = disk;
         this.config = config;
         this.source = source;
     }
@@ -102,7 +105,7 @@ final class LogRecovery {
 
     private List<Found> openFiles() throws IOException {
         List<Found> files = new ArrayList<>();
-        for (String name : env.disk().list(LogFormat.DIRECTORY)) {
+        for (String name : disk.list(LogFormat.DIRECTORY)) {
             if (name.endsWith(LogFormat.SUFFIX)) {
                 files.add(open(LogFormat.sequence(name)));
             }
@@ -114,7 +117,7 @@ final class LogRecovery {
     }
 
     private Found open(long sequence) throws IOException {
-        DiskFile file = env.disk().open(LogFormat.path(sequence));
+        DiskFile file = disk.open(LogFormat.path(sequence));
         SegmentScanner scanner = new SegmentScanner(file);
         SegmentHeader header = scanner.header();
         if (header == null) {
@@ -140,8 +143,8 @@ final class LogRecovery {
     private void dropUnfinished(Found last) throws IOException {
         log.info("dropped an unfinished log segment={}", last.sequence());
         last.file().close();
-        env.disk().delete(LogFormat.path(last.sequence()));
-        env.disk().syncDirectory(LogFormat.DIRECTORY);
+        disk.delete(LogFormat.path(last.sequence()));
+        disk.syncDirectory(LogFormat.DIRECTORY);
     }
 
     private void checkIdentity(SegmentHeader header, long sequence) {
@@ -304,7 +307,7 @@ final class LogRecovery {
             }
         }
         segment.sync();
-        env.disk().syncDirectory(LogFormat.DIRECTORY);
+        disk.syncDirectory(LogFormat.DIRECTORY);
     }
 
     private static QuorateException unreadable(long sequence, long offset, String what) {

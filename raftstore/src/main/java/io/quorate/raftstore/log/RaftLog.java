@@ -41,6 +41,7 @@ public final class RaftLog implements Closeable {
     private final Env env;
     private final LogConfig config;
     private final Closeable lock;
+    private final TimedDisk disk;
     private final RecordEncoder encoder = new RecordEncoder();
     private final Ledger ledger;
     private final Quarantine quarantine;
@@ -112,8 +113,9 @@ public final class RaftLog implements Closeable {
         this.fsyncs = env.metrics().counter("quorate_raftstore_fsyncs_total");
         this.fsyncLatency = env.metrics().latency("quorate_raftstore_fsync_seconds");
         this.writtenBytes = env.metrics().counter("quorate_raftstore_log_written_bytes_total");
-        this.spares = new Spares(env, config);
-        LogRecovery.Recovered found = new LogRecovery(env, config, new Reader()).run();
+        this.disk = new TimedDisk(env.disk(), env.clock());
+        this.spares = new Spares(env, disk, config);
+        LogRecovery.Recovered found = new LogRecovery(env, disk, config, new Reader()).run();
         this.ledger = found.ledger();
         this.quarantine = found.quarantine();
         this.contentsBefore = found.contentsBefore();
@@ -138,7 +140,7 @@ public final class RaftLog implements Closeable {
             this.active = segments.lastEntry().getValue();
         }
         // The log's own directory is a name too.
-        env.disk().syncDirectory("");
+        disk.syncDirectory("");
         if (found.damageIsNews()) {
             noteDamage();
         }
@@ -265,6 +267,11 @@ public final class RaftLog implements Closeable {
         } catch (IOException e) {
             throw failed("write to the log", e);
         }
+    }
+
+    /// What the log has asked of its disk so far. For any thread; never waits for the disk.
+    public TimedDisk.Totals diskTotals() {
+        return disk.totals();
     }
 
     /// Whether the disk has no room but what is kept in reserve. Only what helps to make room should
@@ -523,9 +530,9 @@ public final class RaftLog implements Closeable {
         segment.close();
         boolean usual = segment.filled() <= config.segmentBytes() + config.extentBytes();
         if (!usual || !spares.takeIn(segment.sequence())) {
-            env.disk().delete(LogFormat.path(segment.sequence()));
+            disk.delete(LogFormat.path(segment.sequence()));
         }
-        env.disk().syncDirectory(LogFormat.DIRECTORY);
+        disk.syncDirectory(LogFormat.DIRECTORY);
     }
 
     /// The size of all segments. For any thread.

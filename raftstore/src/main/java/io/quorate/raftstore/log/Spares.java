@@ -28,9 +28,9 @@ final class Spares {
     /// Whether none is larger than a new one.
     private boolean isTrimmed;
 
-    Spares(Env env, LogConfig config) throws IOException {
+    Spares(Env env, Disk disk, LogConfig config) throws IOException {
         this.env = env;
-        this.disk = env.disk();
+        this.disk = disk;
         this.config = config;
         for (int place = 0; place < COUNT; place++) {
             ready[place] = disk.exists(path(place)) && isWhole(path(place));

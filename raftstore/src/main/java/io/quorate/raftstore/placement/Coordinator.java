@@ -8,6 +8,7 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.ClusterHealth.Fault;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.RegionPlacement;
 import io.quorate.raftstore.placement.report.Greeting;
@@ -74,6 +75,7 @@ final class Coordinator {
             NodeRecord record,
             Liveness liveness,
             boolean isUsable,
+            @Nullable Fault handicap,
             boolean hasSpareRoom,
             boolean isSteady,
             boolean isShort,
@@ -88,6 +90,7 @@ final class Coordinator {
                     node.record(),
                     node.liveness(),
                     node.isUsable(),
+                    node.handicap(),
                     stats.hasSpareRoom(),
                     node.isSteady(),
                     usage != null && usage.isShort(),

@@ -9,7 +9,7 @@ import io.quorate.raftstore.internal.NodeHealth.State;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The services of [HealthWatch] and their bytes (docs/internals/rpc.md).
+/// The services of [ReplicaSurvey] and their bytes (docs/internals/rpc.md).
 final class HealthWire {
     static final Network.Service<Question, Answer> HEALTH =
             new Network.Service<>(

@@ -13,11 +13,16 @@ import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.health.HealthMonitor;
+import io.quorate.raftstore.health.Heartbeats;
+import io.quorate.raftstore.internal.ClusterHealth.Fault;
 import io.quorate.raftstore.internal.NodeHealth;
+import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.internal.RegionPlacement;
 import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.GroupReport;
@@ -43,7 +48,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A store's part in placement: it reports its groups and carries out operators. It also hands over leadership by
-/// itself: while its disk is full, before it stops, and, before cluster version 3, back to a lost leader that has returned.
+/// itself: while its disk is full or it is worse off than others, before it stops, and,
+/// before cluster version 3, back to a lost leader that has returned.
 public final class PlacementLoop {
     private static final Logger log = LoggerFactory.getLogger(PlacementLoop.class);
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -57,6 +63,9 @@ public final class PlacementLoop {
     /// A report has about so many sampled keys, divided among the groups by their load.
     private static final int SAMPLES_PER_REPORT = 1_024;
 
+    /// A node that is worse off tries the next voter after so many rounds, since the best one may lag.
+    private static final int ROUNDS_PER_REFUGE = 3;
+
     private static final long AMPLE_BYTES_MIN = 8L << 30;
     private static final long SPARE_BYTES_MIN = 1L << 30;
     private static final long RESIGN_POLL_NANOS = 20 * NANOS_PER_MILLI;
@@ -66,8 +75,8 @@ public final class PlacementLoop {
     private final PlacementConfig config;
     private final Store store;
     private final RegionPlacement regions;
-    private final NodeWatch watch;
-    private final HealthWatch health;
+    private final Heartbeats heartbeats;
+    private final ReplicaSurvey survey;
     private final LoadMeter meter = new LoadMeter();
     private final GroupCensus census = new GroupCensus();
     private final GroupFeed.Reader changedGroups;
@@ -84,6 +93,9 @@ public final class PlacementLoop {
 
     /// Also before it may be told in heartbeats. Null before the first round.
     private volatile @Nullable Usage usage;
+
+    /// For how many rounds this node has led groups although it is worse off. Owned by the thread of [#look].
+    private int evacuationRounds;
 
     /// The store that the loop runs on. For any thread.
     public interface Store {
@@ -124,6 +136,7 @@ public final class PlacementLoop {
     public PlacementLoop(
             Env env,
             Store store,
+            HealthMonitor monitor,
             NodeDirectory directory,
             PlacementConfig config,
             Supplier<@Nullable ReplicaPolicy> policy,
@@ -136,9 +149,8 @@ public final class PlacementLoop {
         pins = new Pins(env, store::group);
         changedGroups = store.changes().reader();
         requestedGroups = store.requests().reader();
-        watch =
-                new NodeWatch(
-                        env,
+        heartbeats =
+                monitor.join(
                         directory,
                         config,
                         () ->
@@ -146,7 +158,8 @@ public final class PlacementLoop {
                                         !store.isDiskFull(),
                                         store.isReserveExhausted(),
                                         isStopping));
-        health = new HealthWatch(env, store, directory, config, this::nodes, () -> usage);
+        survey =
+                new ReplicaSurvey(env, store, monitor, directory, config, this::nodes, () -> usage);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
         env.metrics().gauge("quorate_raftstore_voting_replicas_count", this::countVoting);
@@ -161,8 +174,8 @@ public final class PlacementLoop {
         Coordinator coordinator = new Coordinator(env, config, policy, regions, drained);
         tasks =
                 List.of(
-                        repeat("placement", this::look),
-                        repeat("health", health::round),
+                        repeat("placement", () -> look(directory.map())),
+                        repeat("replica-survey", survey::round),
                         repeat("scheduler", () -> coordinate(coordinator, directory.map())));
     }
 
@@ -173,7 +186,7 @@ public final class PlacementLoop {
 
     /// The members of the cluster as this store sees them.
     public List<NodeStatus> nodes() {
-        return watch.roster().nodes().values().stream()
+        return heartbeats.roster().nodes().values().stream()
                 .map(node ->
                         new NodeStatus(
                                 node.record(),
@@ -187,18 +200,18 @@ public final class PlacementLoop {
 
     /// As [io.quorate.raftstore.RaftStore#health].
     public List<NodeHealth> health() {
-        return health.health();
+        return survey.health();
     }
 
     /// Tells the other stores of this one's state now, and not with the next heartbeat.
     public void announce() {
-        watch.ask();
+        heartbeats.announce();
     }
 
     /// See [io.quorate.raftstore.RaftStore#takesSpareReplicas].
     public boolean takesSpareReplicas(NodeId node) {
-        Roster.Sight sight = watch.roster().sightOf(node);
-        return sight.isUsable() && sight.stats().hasSpareRoom();
+        Roster.Sight sight = heartbeats.roster().sightOf(node);
+        return sight.isUsable() && sight.handicap() == null && sight.stats().hasSpareRoom();
     }
 
     /// False if a majority of the group's voters cannot be had without one whose disk is full.
@@ -212,8 +225,9 @@ public final class PlacementLoop {
     }
 
     private boolean majorityCanStore(GroupId id, Predicate<Greeting.Stats> hasRoom) {
-        LocalGroup group = watch.knowsFullDisk() ? store.group(id) : null;
-        return group == null || watch.roster().majorityHasRoom(group.status().voters(), hasRoom);
+        LocalGroup group = heartbeats.knowsFullDisk() ? store.group(id) : null;
+        return group == null
+                || heartbeats.roster().majorityHasRoom(group.status().voters(), hasRoom);
     }
 
     /// As [io.quorate.raftstore.RaftStore#wouldSpread].
@@ -226,16 +240,16 @@ public final class PlacementLoop {
         return here.isShort()
                 && SPLIT_SHARE * meter.loadOf(id) >= own.load()
                 && !pins.own().contains(id)
-                && watch.roster().hasCapacityBeside(here);
+                && heartbeats.roster().hasCapacityBeside(here);
     }
 
     /// As [io.quorate.raftstore.RaftStore#resign].
     public void resign(long timeoutNanos) {
         isStopping = true;
-        watch.ask();
+        heartbeats.announce();
         long deadline = env.clock().nanos() + timeoutNanos;
         for (int poll = 0; env.clock().nanos() - deadline < 0; poll++) {
-            Map<LocalGroup, NodeId> heirs = heirs(watch.roster(), poll);
+            Map<LocalGroup, NodeId> heirs = heirs(heartbeats.roster(), poll);
             if (heirs.isEmpty()) {
                 return;
             }
@@ -245,13 +259,15 @@ public final class PlacementLoop {
             }
             env.tasks().sleepNanos(RESIGN_POLL_NANOS);
         }
-        log.warn("leadership not handed over in time groups={}", heirs(watch.roster(), 0).size());
+        log.warn(
+                "leadership not handed over in time groups={}",
+                heirs(heartbeats.roster(), 0).size());
     }
 
     /// As [io.quorate.raftstore.RaftStore#resume].
     public void resume() {
         isStopping = false;
-        watch.ask();
+        heartbeats.announce();
     }
 
     private Tasks.Task repeat(String name, Runnable round) {
@@ -268,7 +284,7 @@ public final class PlacementLoop {
 
     /// The oracle's leader coordinates; for a fixed list of nodes, which may have no oracle, the first live one does.
     private void coordinate(Coordinator coordinator, ClusterMap map) {
-        Roster roster = watch.roster();
+        Roster roster = heartbeats.roster();
         LocalGroup oracle = store.group(GroupId.ORACLE);
         boolean isCoordinator =
                 map.isReplicated()
@@ -282,10 +298,12 @@ public final class PlacementLoop {
         }
     }
 
-    private void look() {
+    private void look(ClusterMap map) {
         stats = count();
-        watch.ask();
-        Roster roster = watch.roster();
+        heartbeats.round(isInPreferredZone(map));
+        Roster roster = heartbeats.roster();
+        Fault handicap = stats.leaders() == 0 ? null : roster.sightOf(env.node()).handicap();
+        evacuationRounds = handicap == null ? 0 : evacuationRounds + 1;
         if (store.isDiskFull()) {
             heirs(roster, 0)
                     .forEach((group, heir) -> {
@@ -298,8 +316,36 @@ public final class PlacementLoop {
         } else if (isStopping) {
             // A drained node still votes, and may win an election.
             heirs(roster, 0).forEach(LocalGroup::handOver);
+        } else if (handicap != null) {
+            evacuate(roster, handicap);
         } else if (stats.usage() == null) {
             handBack(roster);
+        }
+    }
+
+    private boolean isInPreferredZone(ClusterMap map) {
+        NodeRecord self = map.nodes().get(env.node());
+        if (self == null || self.zone().isEmpty()) {
+            return false;
+        }
+        PlacementRules rules = regions.rules();
+        return rules != null
+                && (self.zone().equals(rules.clusterZone())
+                        || rules.ruleZones().contains(self.zone()));
+    }
+
+    /// Offers all leaders, pinned ones too, to voters that are better off. The scheduler is not asked: it may not reach this
+    /// node. Groups with the same voters, such as those of a slice, stay together.
+    private void evacuate(Roster roster, Fault handicap) {
+        String reason = "this node is worse off because of its " + handicap.label();
+        int attempt = (evacuationRounds - 1) / ROUNDS_PER_REFUGE;
+        for (LocalGroup group : store.groups()) {
+            GroupStatus status = group.status();
+            NodeId refuge =
+                    status.leading() ? roster.refuge(status.members(), env.node(), attempt) : null;
+            if (refuge != null) {
+                group.offerTo(refuge, reason);
+            }
         }
     }
 

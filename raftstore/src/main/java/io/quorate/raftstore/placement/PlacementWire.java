@@ -1,52 +1,24 @@
 package io.quorate.raftstore.placement;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.RecordCodec;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
-import io.quorate.raftstore.placement.report.Greeting;
 import io.quorate.raftstore.placement.report.GroupReport;
 import io.quorate.raftstore.placement.report.StoreReport;
-import io.quorate.raftstore.placement.report.Usage;
 import io.quorate.raftstore.placement.scheduler.Operator;
 import io.quorate.raftstore.placement.scheduler.Operator.Reason;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /// The services of placement and their bytes: a version, then the fields. Described in
 /// `docs/internals/rpc.md`.
 final class PlacementWire {
     private static final int VERSION = 3;
 
-    /// Of a greeting that begins with the node's usage.
-    private static final int USAGE_VERSION = 4;
-
     /// Of a report that ends with sizes.
     private static final int SIZES_VERSION = 4;
-
-    private static final Codec<Greeting> WITHOUT_USAGE =
-            Codecs.record(Greeting.class)
-                    .with(
-                            "stats",
-                            Codecs.record(Greeting.Stats.class)
-                                    .without("usage", null)
-                                    .without("isExhausted", false));
-
-    private static final Codec<Greeting> GREETINGS =
-            Codecs.tagged(Greeting.class)
-                    .with(
-                            VERSION,
-                            Greeting.class,
-                            greeting -> greeting.stats().usage() == null,
-                            WITHOUT_USAGE)
-                    .with(
-                            USAGE_VERSION,
-                            Greeting.class,
-                            Codecs.of(PlacementWire::writeWithUsage, PlacementWire::readWithUsage));
 
     private static final Codec<StoreReport> REPORTS =
             Codecs.tagged(StoreReport.class)
@@ -71,9 +43,6 @@ final class PlacementWire {
 
     private static final Codec<Boolean> NOTHING = Codecs.versioned(VERSION, Codecs.NOTHING);
 
-    static final Network.Service<Greeting, Greeting> GREETING =
-            new Network.Service<>("store-greeting", GREETINGS, GREETINGS);
-
     static final Network.Service<Boolean, StoreReport> REPORT =
             new Network.Service<>("store-report", NOTHING, REPORTS);
 
@@ -86,33 +55,6 @@ final class PlacementWire {
                     NOTHING);
 
     private PlacementWire() {}
-
-    private static void writeWithUsage(Greeting greeting, ByteWriter out) {
-        Codecs.of(Usage.class).write(Objects.requireNonNull(greeting.stats().usage()), out);
-        out.putBoolean(greeting.stats().isExhausted());
-        WITHOUT_USAGE.write(greeting, out);
-    }
-
-    private static Greeting readWithUsage(ByteReader in) {
-        Usage usage = Codecs.of(Usage.class).read(in);
-        boolean isExhausted = in.getBoolean();
-        Greeting rest = WITHOUT_USAGE.read(in);
-        Greeting.Stats stats = rest.stats();
-        return new Greeting(
-                new Greeting.Stats(
-                        stats.replicas(),
-                        stats.leaders(),
-                        stats.load(),
-                        stats.votesInOracle(),
-                        stats.hasRoom(),
-                        stats.hasSpareRoom(),
-                        stats.isStopping(),
-                        stats.reportStamp(),
-                        usage,
-                        isExhausted),
-                rest.revision(),
-                rest.map());
-    }
 
     /// Leaves out each group's leader, which is the reporting node.
     private static Codec<StoreReport> withoutLeaders(RecordCodec<StoreReport> fields) {

@@ -1,6 +1,6 @@
 /// Which nodes hold and lead each group.
 ///
-/// Every store exchanges heartbeats with all others ([NodeWatch]) and runs a [PlacementLoop]. The store that leads the
+/// Every store exchanges heartbeats with all others (`Heartbeats`) and runs a [PlacementLoop]. The store that leads the
 /// oracle's group is also the [Coordinator]: each round it collects the groups that the stores lead, asks the pure
 /// `Scheduler` for operators, and sends each to its group's leader. An `Operator` is one step, valid only for the term
 /// and members that were reported. The scheduler remembers nothing between rounds, so a lost operator, a split or a

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Fills and repairs the route cache: from this node's store, then the [RegionDirectory], and only when that
@@ -103,19 +104,22 @@ public final class RegionFinder {
                         });
     }
 
-    /// Replaces cached leaders that do not answer by their successors, as far as this node's replicas know them. The next request
-    /// would otherwise wait for its timeout.
+    /// Replaces cached leaders that do not answer, since the next request would wait for its timeout. Unless this node's replica
+    /// knows the successor, another replica stands in, and redirects that request.
     public void replaceLeaders(Set<NodeId> silent) {
-        if (local == null || silent.isEmpty()) {
-            return;
-        }
         for (RegionLocation route : cache.overlapping(KeyRange.ALL, Integer.MAX_VALUE)) {
+            RegionDescriptor region = route.region();
             if (route.leader() != null && silent.contains(route.leader())) {
-                for (RegionLocation here : local.locate(route.region().range())) {
-                    if (here.leader() != null && !silent.contains(here.leader())) {
-                        cache.learnLeader(here.region(), here.leader());
-                    }
-                }
+                List<RegionLocation> here =
+                        local == null ? List.of() : local.locate(region.range());
+                Stream.concat(
+                                here.stream()
+                                        .filter(each -> each.region().id().equals(region.id()))
+                                        .map(RegionLocation::leader),
+                                region.replicas().stream())
+                        .filter(node -> node != null && !silent.contains(node))
+                        .findFirst()
+                        .ifPresent(node -> cache.learnLeader(region, node));
             }
         }
     }

@@ -17,15 +17,26 @@ import org.slf4j.LoggerFactory;
 final class Running implements Halt {
     private static final Logger log = LoggerFactory.getLogger(Running.class);
     private static final long NOTICE_SECONDS = 10;
+    private static final long HALT_LOG_MILLIS = 2_000;
     private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /// Says why the node cannot go on and ends the process: whatever is not durable now would have to
-    /// be guessed at.
+    /// be guessed at. The log may be a file on a stalled disk, so it is not waited for long.
     @Override
     public void halt(NodeId node, String reason, Throwable cause) {
-        log.error("node halts node={} reason=\"{}\"", node, reason, cause);
-        System.err.println("quorate: " + node + " stops: " + FailureReport.sentence(cause));
-        Runtime.getRuntime().halt(3);
+        Runnable explain =
+                () -> {
+                    log.error("node halts node={} reason=\"{}\"", node, reason, cause);
+                    System.err.println(
+                            "quorate: " + node + " stops: " + FailureReport.sentence(cause));
+                };
+        try {
+            Thread.ofPlatform().name("halt").start(explain).join(HALT_LOG_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            Runtime.getRuntime().halt(3);
+        }
     }
 
     /// Waits until the node can serve SQL, however long the other nodes take.

@@ -58,6 +58,13 @@ final class StorageOptions {
                     "how often the replicas of each region are compared; off for never (default: 24h)")
     private String checkEvery = "24h";
 
+    @Option(
+            names = "--disk-stall-timeout",
+            paramLabel = "TIME",
+            description =
+                    "a node ends when a write to its disk hangs for so long; off for never (default: 20s)")
+    private String stallTimeout = "20s";
+
     /// The defaults of a node with a process of its own, for the share of the machine that the launcher has found.
     static StorageConfig nodeDefaults() {
         Long shareMib = Long.getLong("quorate.memory.mib");
@@ -79,6 +86,7 @@ final class StorageOptions {
 
     /// Starts the background work that these options ask for.
     void configure(QuorateNode node) {
+        node.haltAfterDiskStall(Duration.ofNanos(nanos("--disk-stall-timeout", stallTimeout)));
         long nanos = nanos("--check-replicas-every", checkEvery);
         if (nanos > 0) {
             node.checkReplicasEvery(Duration.ofNanos(nanos));
@@ -88,6 +96,7 @@ final class StorageOptions {
     /// @param defaults for the options that were not given
     StorageConfig config(StorageConfig defaults) {
         // Refused before the node opens anything.
+        nanos("--disk-stall-timeout", stallTimeout);
         nanos("--check-replicas-every", checkEvery);
         SplitConfig split = defaults.split();
         long requests = splitRequests == null ? split.requestsPerSecondMax() : splitRequests;

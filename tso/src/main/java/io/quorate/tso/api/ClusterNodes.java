@@ -3,6 +3,7 @@ package io.quorate.tso.api;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.NodeHealth;
 import java.util.List;
 
@@ -21,6 +22,16 @@ public interface ClusterNodes {
     /// As [#status], but asks the members that are up whether they serve and have caught up. Needs no majority.
     default List<NodeHealth> health() {
         return status().stream().map(NodeHealth::of).toList();
+    }
+
+    /// The members' disks, pauses and links, as of the last heartbeats. Never blocks. Not a stable API.
+    default ClusterHealth clusterHealth() {
+        return ClusterHealth.EMPTY;
+    }
+
+    /// As [#clusterHealth], but has the members test their links first. Waits three seconds at most.
+    default ClusterHealth probeHealth() {
+        return clusterHealth();
     }
 
     /// Begins to move everything off a node, which is removed once it holds nothing.

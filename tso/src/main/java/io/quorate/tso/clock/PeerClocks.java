@@ -3,10 +3,10 @@ package io.quorate.tso.clock;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
-import io.quorate.common.env.Promise;
 import io.quorate.common.event.Events;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.internal.HealthModel;
 import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.internal.ClusterClock.Offsets;
 import io.quorate.tso.oracle.ClockReading;
@@ -16,19 +16,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the other nodes' wall clocks every second. The cluster's wall time is the latest that a majority of all members
+/// Keeps the other nodes' wall clocks, as heartbeats or probes read them. The cluster's wall time is the latest that a majority of all members
 /// has reached, which is the median if all are heard. So a minority of wrong clocks never moves the time ahead, whoever is
 /// heard first: timestamps cannot go back.
 ///
 /// Readings are carried forward by this node's monotonic clock, so a step of its own wall clock changes none.
-public final class PeerClocks implements AutoCloseable {
+public final class PeerClocks implements HealthModel.Clocks {
     private static final Logger log = LoggerFactory.getLogger(PeerClocks.class);
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -46,10 +46,9 @@ public final class PeerClocks implements AutoCloseable {
     private final Env env;
     private final NodeDirectory directory;
     private final Map<NodeId, Reading> readings = new ConcurrentSkipListMap<>();
-    private final Promise<Boolean> closed = new Promise<>();
 
-    /// Nodes whose offset was logged and has not ended. Owned by the probing thread.
-    private final Set<NodeId> warned = new TreeSet<>();
+    /// Nodes whose offset was logged and has not ended.
+    private final Set<NodeId> warned = new ConcurrentSkipListSet<>();
 
     private volatile Supplier<@Nullable Long> oracleOffset = () -> null;
 
@@ -71,7 +70,7 @@ public final class PeerClocks implements AutoCloseable {
                 .gauge(
                         "quorate_tso_clock_offset_millis",
                         () -> env.clock().wallMillis() - now().wallMillis());
-        env.tasks().start("clock-probes", this::run);
+        round(false);
     }
 
     /// Whether every node runs a release that answers probes and reads the history.
@@ -120,18 +119,38 @@ public final class PeerClocks implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        closed.complete(true);
+    public @Nullable Long oracleOffsetMillis() {
+        return oracleOffset.get();
     }
 
-    private void run() {
-        do {
-            if (isActive()) {
-                updateMedian();
-                logOffsets();
+    @Override
+    public void round(boolean isFed) {
+        if (isActive()) {
+            updateMedian();
+            logOffsets();
+            if (!isFed) {
                 probe();
             }
-        } while (closed.await(env, INTERVAL_NANOS) == null);
+        }
+    }
+
+    @Override
+    public void read(
+            NodeId node, long roundTripNanos, long wallMillis, @Nullable Long oracleOffsetMillis) {
+        if (roundTripNanos < 0 || roundTripNanos > ROUND_TRIP_NANOS_MAX) {
+            return;
+        }
+        // That clock was read during the round trip. Of the times that it may show now, take the
+        // one nearest to ours, so that latency is no offset.
+        long latest = wallMillis + Math.ceilDiv(roundTripNanos, NANOS_PER_MILLI);
+        long millis = Math.clamp(env.clock().wallMillis(), wallMillis, latest);
+        readings.put(node, new Reading(env.clock().nanos(), millis, oracleOffsetMillis));
+        // A reading that confirms the median waits for the next round.
+        ClockReading now = now();
+        if (now.source() != Source.MAJORITY
+                || Math.abs(millis - now.wallMillis()) > LOCAL_OFFSET_MILLIS_MAX) {
+            updateMedian();
+        }
     }
 
     private void probe() {
@@ -152,17 +171,8 @@ public final class PeerClocks implements AutoCloseable {
         switch (probe) {
             case ClockProbe.Request(long sentNanos) ->
                     send(from, new ClockProbe.Reply(sentNanos, local, oracleOffset.get()));
-            case ClockProbe.Reply(long sentNanos, long wallMillis, Long oracleOffsetMillis) -> {
-                long roundTrip = nanos - sentNanos;
-                if (roundTrip >= 0 && roundTrip <= ROUND_TRIP_NANOS_MAX) {
-                    // That clock was read during the round trip. Of the times that it may show
-                    // now, take the one nearest to ours, so that latency is no offset.
-                    long latest = wallMillis + Math.ceilDiv(roundTrip, NANOS_PER_MILLI);
-                    long millis = Math.clamp(local, wallMillis, latest);
-                    readings.put(from, new Reading(nanos, millis, oracleOffsetMillis));
-                    updateMedian();
-                }
-            }
+            case ClockProbe.Reply(long sentNanos, long wallMillis, Long oracleOffsetMillis) ->
+                    read(from, nanos - sentNanos, wallMillis, oracleOffsetMillis);
         }
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.RaftStore;
+import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.oracle.ClockReading;
@@ -45,6 +47,7 @@ class PeerClocksTest {
                         PeerClocks own = new PeerClocks(env, NodeDirectory.inMemory(node, NODES));
                         clocks.put(node, own);
                         own.start(() -> null);
+                        new RaftStore(env, RaftStoreConfig.standard(1)).healthModel().onClocks(own);
                     });
         }
         world.runFor(Duration.ofSeconds(3));

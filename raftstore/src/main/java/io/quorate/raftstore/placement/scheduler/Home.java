@@ -70,9 +70,9 @@ public final class Home {
                 roster.nodes().values().stream()
                         .filter(each -> each.isLive() && each.stats().usage() != null)
                         .toList();
-        choose(roster.sightOf(node), live);
+        choose(roster, live);
         Sight home = roster.sightOf(node);
-        if (!home.isUsable() || home.stats().usage() == null) {
+        if (!roster.mayLead(home) || home.stats().usage() == null) {
             return null;
         }
         admit(home, live);
@@ -88,22 +88,21 @@ public final class Home {
         pausedUntilRound = rounds + SPREAD_ROUNDS;
     }
 
-    private void choose(Sight home, List<Sight> live) {
+    private void choose(Roster roster, List<Sight> live) {
+        Sight home = roster.sightOf(node);
         String zone = rules.clusterZone();
         List<Sight> preferred =
                 live.stream()
-                        .filter(each -> each.isUsable() && zoneOf(each).equals(zone))
+                        .filter(each -> roster.mayLead(each) && zoneOf(each).equals(zone))
                         .filter(each -> each.isSteady() || each == home)
                         .toList();
         List<Sight> eligible = preferred.isEmpty() ? live : preferred;
-        if (!home.isUsable() || (!preferred.isEmpty() && !zoneOf(home).equals(zone))) {
+        if (!roster.mayLead(home) || (!preferred.isEmpty() && !zoneOf(home).equals(zone))) {
             String reason =
-                    home.isUsable() ? "its zone is preferred" : "the former home cannot lead";
+                    roster.mayLead(home) ? "its zone is preferred" : "the former home cannot lead";
             eligible.stream()
-                    .filter(Sight::isUsable)
-                    .max(
-                            Comparator.<Sight>comparingInt(each -> each.stats().leaders())
-                                    .thenComparingInt(each -> each.stats().replicas()))
+                    .filter(roster::mayLead)
+                    .min(Roster.BEST_FIRST)
                     .ifPresent(heir -> move(new Candidate(idOf(heir), reason)));
             return;
         }

@@ -16,7 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Moves leaders into their preferred zones, and splits regions whose keys prefer different ones. A zone without a usable node
+/// Moves leaders into their preferred zones, and splits regions whose keys prefer different ones. A zone without a node that may lead
 /// counts as no preference, so its leaders are placed like any others until it is back.
 final class LeaderZones {
     /// The home first, so that leaders stay together, and nodes that are short of capacity last.
@@ -35,7 +35,7 @@ final class LeaderZones {
     LeaderZones(Plan plan, PlacementRules rules) {
         this.plan = plan;
         this.rules = rules;
-        plan.usable.forEach(node -> available.add(node.zone));
+        plan.usable.stream().filter(node -> node.mayLead).forEach(node -> available.add(node.zone));
         if (rules.clusterZone() != null || !rules.zones().isEmpty()) {
             plan.groups.forEach(this::read);
         }
@@ -115,7 +115,7 @@ final class LeaderZones {
 
     private static List<StoreTally> inZone(PlannedGroup group, List<StoreTally> nodes) {
         List<StoreTally> found = new ArrayList<>(nodes);
-        found.removeIf(node -> !node.isUsable || !group.mayBeLedBy(node));
+        found.removeIf(node -> !node.mayLead || !group.mayBeLedBy(node));
         return found;
     }
 }

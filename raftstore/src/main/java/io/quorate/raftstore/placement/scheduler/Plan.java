@@ -173,7 +173,7 @@ final class Plan {
     private StoreTally store(NodeId node) {
         StoreTally store = stores.get(node);
         if (store == null) {
-            store = new StoreTally(state.roster().sightOf(node));
+            store = new StoreTally(state.roster(), node);
             stores.put(node, store);
         }
         return store;

@@ -128,7 +128,7 @@ public final class Scheduler {
         StoreTally pinned = group.pinned;
         if (pinned != null
                 && pinned != group.leader
-                && pinned.isUsable
+                && pinned.mayLead
                 && pinned.isSteady
                 && group.voters.contains(pinned)) {
             plan.transfer(group, pinned, Reason.PIN);
@@ -153,7 +153,7 @@ public final class Scheduler {
     private static boolean isToBeLedBy(PlannedGroup group, StoreTally node) {
         return group.pinned == null
                 && node != group.leader
-                && node.isUsable
+                && node.mayLead
                 && group.voters.contains(node);
     }
 
@@ -175,7 +175,11 @@ public final class Scheduler {
                         || (group.pinned != null && !anchor.voters.contains(group.pinned)))) {
             return;
         }
-        List<StoreTally> shared = group.voters.stream().filter(group::isAnchoredAt).toList();
+        List<StoreTally> shared =
+                group.voters.stream()
+                        .filter(group::isAnchoredAt)
+                        .filter(node -> node.mayLead || node == group.leader)
+                        .toList();
         if (!shared.isEmpty() && !shared.contains(group.leader)) {
             StoreTally heir = Balancer.least(shared, node -> node.leaders);
             if (heir != null) {
@@ -185,7 +189,10 @@ public final class Scheduler {
         }
         for (StoreTally target : anchor.voters) {
             if (!group.contains(target) && plan.canFill(group) && plan.targets.isOpen(target)) {
-                plan.addLearner(group, target, group.weakestFollower(target));
+                StoreTally replaced = group.weakestFollower(target);
+                if (replaced != null) {
+                    plan.addLearner(group, target, replaced);
+                }
                 return;
             }
         }
@@ -228,7 +235,7 @@ public final class Scheduler {
     }
 
     private static boolean hasHeir(PlannedGroup group) {
-        return group.voters.stream().anyMatch(node -> node != group.leader && node.isUsable);
+        return group.voters.stream().anyMatch(node -> node != group.leader && node.mayLead);
     }
 
     /// False if no other voter can lead.
@@ -242,8 +249,12 @@ public final class Scheduler {
         return heir != null;
     }
 
-    /// Lowest first: the leader of the group's slice, the home, then the preferred zone, each with the fewest leaders.
+    /// Lowest first: the leader of the group's slice, the home, then the preferred zone, each with the fewest leaders. A node that
+    /// is worse off comes last.
     private static long rankAsHeir(PlannedGroup group, StoreTally node) {
+        if (!node.mayLead) {
+            return Long.MAX_VALUE;
+        }
         PlannedGroup lead = group.lead;
         if (lead != null && (node == lead.plannedTarget || node == lead.leader)) {
             return node == lead.plannedTarget ? -3 : -2;

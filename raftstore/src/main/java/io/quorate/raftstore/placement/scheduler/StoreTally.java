@@ -16,6 +16,7 @@ final class StoreTally {
     final boolean isDead;
     final boolean isDraining;
     final boolean isUsable;
+    final boolean mayLead;
     final boolean hasSpareRoom;
 
     final boolean isSteady;
@@ -56,13 +57,15 @@ final class StoreTally {
     /// Those of them that have load.
     int loadedTransfers;
 
-    StoreTally(Roster.Sight sight) {
+    StoreTally(Roster roster, NodeId node) {
+        Roster.Sight sight = roster.sightOf(node);
         id = sight.record().id();
         zone = sight.record().zone();
         isLive = sight.isLive();
         isDead = sight.liveness() == Liveness.DEAD;
         isDraining = sight.record().state() == NodeRecord.State.DECOMMISSIONING;
         isUsable = sight.isUsable();
+        mayLead = roster.mayLead(sight);
         hasSpareRoom = sight.stats().hasSpareRoom();
         isSteady = sight.isSteady();
         usage = sight.stats().usage();

@@ -12,6 +12,7 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.ClusterHealth.Fault;
 import io.quorate.raftstore.internal.PlacedRegions;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.raftstore.placement.report.Greeting;
@@ -55,6 +56,7 @@ final class ModelCluster {
     private final Home home = new Home(new NodeId(3));
     private final TreeMap<NodeId, Long> statements = new TreeMap<>();
     private final Map<GroupId, Long> splitRounds = new HashMap<>();
+    private final Map<NodeId, Fault> handicaps = new HashMap<>();
     private long nextId = 2;
     private long rounds;
     int replicaMoves;
@@ -259,6 +261,21 @@ final class ModelCluster {
                         group.members()));
     }
 
+    /// Makes a node worse off. It hands over its leaders once.
+    void slowDown(int node) {
+        NodeId id = new NodeId(node);
+        handicaps.put(id, Fault.SLOW_DISK);
+        nodes.put(
+                id,
+                new Roster.Sight(
+                        record(id), Liveness.LIVE, false, nodes.get(id).stats(), Fault.SLOW_DISK));
+        Roster roster = new Roster(nodes);
+        groups.replaceAll(group ->
+                group.leader().equals(id)
+                        ? with(group, roster.refuge(group.members(), id, 0), group.members())
+                        : group);
+    }
+
     void pin(GroupReport group) {
         pins.add(new StoreReport.Pin(group.id(), group.leader(), 0));
     }
@@ -332,7 +349,10 @@ final class ModelCluster {
                         0,
                         tellsUsage ? usage : null,
                         false);
-        nodes.put(node, new Roster.Sight(record(node), Liveness.LIVE, true, stats));
+        Fault handicap = handicaps.get(node);
+        nodes.put(
+                node,
+                new Roster.Sight(record(node), Liveness.LIVE, handicap == null, stats, handicap));
     }
 
     /// Negative if it was merged away.

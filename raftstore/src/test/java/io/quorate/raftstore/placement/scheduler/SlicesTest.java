@@ -55,6 +55,23 @@ class SlicesTest {
     }
 
     @Test
+    void slicesLeaveANodeThatIsWorseOffTogetherAndNoneIsSentBack() {
+        for (int nodes = 5; nodes <= 8; nodes++) {
+            ModelCluster cluster = cluster(nodes, nodes, 1);
+            load(cluster, GROUP, _ -> 2, 0.6 * nodes);
+            cluster.converge();
+            int slow = cluster.lastHome.value();
+            cluster.slowDown(slow);
+            assertTogether(cluster, GROUP, nodes + " nodes");
+            cluster.decommission(slow % nodes + 1);
+            cluster.converge();
+            assertTogether(cluster, GROUP, nodes + " nodes, after a decommission");
+            assertThat(cluster.leaders()).doesNotContain(slow);
+            assertThat(cluster.lastHome.value()).isNotEqualTo(slow);
+        }
+    }
+
+    @Test
     void aBusyTenantGetsASliceOfItsOwn() {
         ModelCluster cluster = cluster(1, 3, 1);
         load(cluster, GROUP, tenant -> tenant == 20 ? 50 : 1, 1.5);

@@ -11,6 +11,8 @@ import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.health.HealthMonitor;
+import io.quorate.raftstore.internal.ClusterHealth.Fault;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.internal.NodeHealth.State;
 import io.quorate.raftstore.placement.HealthWire.Answer;
@@ -29,13 +31,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out whether this node has caught up, and asks the others for their [NodeHealth].
+/// Surveys the progress of replicas: whether this node has caught up and, on demand, each member's [NodeHealth].
 ///
 /// Only a leader knows how far a follower lags, so a recovering node asks all others whether it lags in a group that they
 /// lead. Once none says so it counts as caught up, until it loses data or is cut off: the brief lags of splits and
 /// elections do not make its state flap.
-final class HealthWatch {
-    private static final Logger log = LoggerFactory.getLogger(HealthWatch.class);
+final class ReplicaSurvey {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaSurvey.class);
 
     private static final long LAG_TIMEOUT_NANOS = 1_000_000_000L;
 
@@ -55,6 +57,7 @@ final class HealthWatch {
 
     private final Env env;
     private final PlacementLoop.Store store;
+    private final HealthMonitor monitor;
     private final NodeDirectory directory;
     private final PlacementConfig config;
     private final Supplier<List<NodeStatus>> nodes;
@@ -75,15 +78,17 @@ final class HealthWatch {
     private boolean wasCutOff;
 
     /// @param nodes the members as heartbeats show them
-    HealthWatch(
+    ReplicaSurvey(
             Env env,
             PlacementLoop.Store store,
+            HealthMonitor monitor,
             NodeDirectory directory,
             PlacementConfig config,
             Supplier<List<NodeStatus>> nodes,
             Supplier<@Nullable Usage> usage) {
         this.env = env;
         this.store = store;
+        this.monitor = monitor;
         this.directory = directory;
         this.config = config;
         this.nodes = nodes;
@@ -121,9 +126,11 @@ final class HealthWatch {
         List<NodeStatus> members = nodes.get();
         Map<NodeId, Answer> answers = ask(members, new Question(true), STATE_TIMEOUT_NANOS);
         Set<GroupId> uncounted = unavailableGroups(answers);
+        List<NodeId> stalled = monitor.view().nodesWith(Fault.STALLED_DISK);
         List<NodeHealth> health = new ArrayList<>();
         for (NodeStatus member : members) {
             Answer answer = answers.get(member.node().id());
+            boolean isStalled = stalled.contains(member.node().id());
             if (answer != null) {
                 int count = 0;
                 for (GroupId group : answer.leaderless()) {
@@ -132,7 +139,7 @@ final class HealthWatch {
                 health.add(
                         new NodeHealth(
                                 member,
-                                answer.state(),
+                                isStalled ? State.STALLED : answer.state(),
                                 answer.underReplicated(),
                                 count,
                                 answer.use(),
@@ -140,7 +147,13 @@ final class HealthWatch {
             } else {
                 health.add(
                         isAsked(member)
-                                ? new NodeHealth(member, State.UNREACHABLE, null, null, null, null)
+                                ? new NodeHealth(
+                                        member,
+                                        isStalled ? State.STALLED : State.UNREACHABLE,
+                                        null,
+                                        null,
+                                        null,
+                                        null)
                                 : NodeHealth.of(member));
             }
         }
@@ -241,7 +254,10 @@ final class HealthWatch {
 
     private Answer answer(NodeId caller, Question question) {
         State state = store.serving();
-        if (state == State.LIVE && question.wantsState() && !hasCaughtUp()) {
+        // A stall is told by heartbeats: a caller of 0.3.0 does not know that state.
+        if (state == State.LIVE
+                && question.wantsState()
+                && (monitor.isDiskStalled() || !hasCaughtUp())) {
             state = State.RECOVERING;
         }
         List<ReplicaProgress> replicas = store.progress();
@@ -295,7 +311,7 @@ final class HealthWatch {
             return false;
         }
         Map<NodeId, Answer> answers = ask(members, new Question(false), LAG_TIMEOUT_NANOS);
-        return answers.size() == members.stream().filter(HealthWatch::isAsked).count()
+        return answers.size() == members.stream().filter(ReplicaSurvey::isAsked).count()
                 && answers.values().stream().noneMatch(Answer::callerLags);
     }
 
@@ -317,7 +333,7 @@ final class HealthWatch {
             List<NodeStatus> members, Question question, long timeoutNanos) {
         List<NodeId> asked =
                 members.stream()
-                        .filter(HealthWatch::isAsked)
+                        .filter(ReplicaSurvey::isAsked)
                         .map(member -> member.node().id())
                         .toList();
         return new Broadcast<>(env, HealthWire.HEALTH, timeoutNanos, own -> answer(env.node(), own))

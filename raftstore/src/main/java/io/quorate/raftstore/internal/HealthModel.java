@@ -1,0 +1,37 @@
+package io.quorate.raftstore.internal;
+
+import io.quorate.common.env.NodeId;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the layers above a store to its heartbeats and measurements. [ClusterHealth] has the figures.
+public interface HealthModel {
+    /// Sets for how long the log's disk may hang before the node halts; zero for no limit.
+    void haltAfterStall(Duration timeout);
+
+    /// Sets the listener for members that have stopped answering or whose disk has stalled. It is called with each round of
+    /// heartbeats while there are any, and must not block.
+    void onUnresponsive(Consumer<Set<NodeId>> listener);
+
+    /// Sets the receiver of the other nodes' wall clocks; null for none.
+    void onClocks(@Nullable Clocks listener);
+
+    interface Clocks {
+        /// By how much the oracle is ahead of the wall time; null unless this node leads it.
+        @Nullable Long oracleOffsetMillis();
+
+        /// Takes the clock of another node, which was read during a round trip that has just ended.
+        void read(
+                NodeId node,
+                long roundTripNanos,
+                long wallMillis,
+                @Nullable Long oracleOffsetMillis);
+
+        /// Called once a second.
+        ///
+        /// @param isFed whether heartbeats carry clocks, which takes cluster version 4 and a store that takes part in placement
+        void round(boolean isFed);
+    }
+}
