@@ -50,3 +50,21 @@ tests:
             exp_annotations:
               summary: No scheduled backup has succeeded for 2h 15m 0s
               description: The nodes' logs have the reason.
+
+  - name: a broken link, a stall that ends its node, and a certificate that runs out
+    interval: 1m
+    input_series:
+      - {series: 'quorate_raftstore_broken_links_count{instance="n1"}', values: 0 1 0 1x6}
+      - {series: 'quorate_raftstore_disk_stalled{instance="n2"}', values: 0 0 0 1 stale}
+      - {series: 'quorate_server_certificate_remaining_seconds{instance="n3"}', values: 300-60x9}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="QuorateCertificateExpiring"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="QuorateLinkBroken"}', value: 1}
+          - {labels: '{alertname="QuorateDiskStalled"}', value: 1}
+          - {labels: '{alertname="QuorateCertificateExpired"}', value: 1}

@@ -30,6 +30,40 @@ groups:
         annotations:
           summary: "{{ $value }} regions are under-replicated"
           description: "Stop no further node until quorate status --check succeeds."
+      - alert: QuorateLinkBroken
+        expr: quorate_raftstore_broken_links_count > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is not connected with {{ $value }} running nodes"
+          description: "quorate status names the links. Stop no other node until they are repaired."
+      - alert: QuorateNodePausing
+        expr: quorate_raftstore_pausing == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps pausing"
+          description: "Check its CPU limit, swapping and garbage collection."
+      # Leave out the nodes that are in a distant zone on purpose.
+      - alert: QuorateLinksSlow
+        expr: quorate_raftstore_majority_round_trip_micros / 1e6 > 0.2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} to reach a majority"
+          description: "quorate_internal.links has the round trip of each link."
+      - alert: QuorateCertificateExpiring
+        expr: (quorate_server_certificate_remaining_seconds > 0) < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: "Renew it with quorate cert. No restart is needed."
+      - alert: QuorateCertificateExpired
+        expr: quorate_server_certificate_remaining_seconds <= 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} has expired"
+          description: "Nodes and verifying clients cannot open new connections to it. Renew it with quorate cert."
       - alert: QuorateNodeRestarting
         expr: changes(process_start_time_seconds{job="quorate"}[30m]) > 2
         labels: {severity: warning}
@@ -67,6 +101,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} takes no new data"
           description: "Add space, or drop or truncate tables."
+      - alert: QuorateDiskSlow
+        expr: quorate_raftstore_disk_slow == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is slow"
+          description: "Check the volume for throttling. Commits are slow if most disks are."
+      # The node soon exits, so one scrape is enough.
+      - alert: QuorateDiskStalled
+        expr: max_over_time(quorate_raftstore_disk_stalled[10m]) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has stalled"
+          description: "Check or replace the disk before you restart the node."
       - alert: QuorateLogCorrupt
         expr: quorate_raftstore_quarantined_groups > 0
         for: 5m

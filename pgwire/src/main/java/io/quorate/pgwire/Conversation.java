@@ -20,6 +20,7 @@ import io.quorate.sql.internal.replication.ReplicationSession;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The two query protocols over one session. After an error in the extended one, everything up to the
@@ -38,6 +39,7 @@ final class Conversation {
 
     private final Clock clock;
     private final BooleanSupplier shuttingDown;
+    private final UnaryOperator<QuorateException> diagnosis;
     private final ConnectionDrain drain;
     private final Portals portals;
     private final CopyFlow copies;
@@ -57,8 +59,10 @@ final class Conversation {
             RowDescriptions descriptions,
             Map<String, String> reported,
             BooleanSupplier shuttingDown,
+            UnaryOperator<QuorateException> diagnosis,
             ConnectionDrain drain) {
         this.drain = drain;
+        this.diagnosis = diagnosis;
         this.clock = clock;
         this.shuttingDown = shuttingDown;
         this.session = session;
@@ -443,7 +447,7 @@ final class Conversation {
         if (drain.hasEnded()) {
             throw error;
         }
-        reply.error("ERROR", error);
+        reply.error("ERROR", diagnosis.apply(error));
         if (copies.lostSynchronization()) {
             throw new QuorateException(
                     ErrorCode.PROTOCOL_VIOLATION,

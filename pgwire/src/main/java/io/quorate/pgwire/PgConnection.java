@@ -219,7 +219,7 @@ final class PgConnection implements Client {
             if (engine instanceof LoginLog.Source source) {
                 source.loginLog().refused(attempt, refused.code());
             }
-            reply.error("FATAL", refused);
+            reply.error("FATAL", engine.diagnose(refused));
             return null;
         }
     }
@@ -289,6 +289,7 @@ final class PgConnection implements Client {
                         descriptions,
                         reported,
                         () -> shuttingDown,
+                        engine::diagnose,
                         new ConnectionDrain(env.clock(), session, this::drainPhase));
         try {
             boolean open = true;
@@ -300,7 +301,7 @@ final class PgConnection implements Client {
                 open = session.attend(() -> takeRun(conversation, message));
             }
         } catch (QuorateException fatal) {
-            reply.error("FATAL", fatal);
+            reply.error("FATAL", engine.diagnose(fatal));
             io.send(reply.buffer());
         }
     }

@@ -42,7 +42,6 @@ import io.quorate.region.route.RegionSurvey;
 import io.quorate.region.route.Retries;
 import io.quorate.region.route.RouteCache;
 import io.quorate.region.split.PreSplitter;
-import io.quorate.tso.internal.MajorityHint;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -306,10 +305,7 @@ public final class RegionRouter implements RegionClient, RegionCaller, KnownRout
         } while (retries.pause());
         Cancellation.check();
         throw new QuorateException(
-                        ErrorCode.CANNOT_CONNECT_NOW, "no node knows the region of a key")
-                .withHint(
-                        "Check that most nodes are running and reach each other, then retry."
-                                + MajorityHint.IF_LOST);
+                ErrorCode.CANNOT_CONNECT_NOW, "no node knows the region of a key");
     }
 
     private static QuorateException oversized() {

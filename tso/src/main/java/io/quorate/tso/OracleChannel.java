@@ -9,7 +9,6 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Priority;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.tso.internal.MajorityHint;
 import io.quorate.tso.oracle.LeaderTerm;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
@@ -79,10 +78,7 @@ final class OracleChannel {
                 throw new QuorateException(
                                 ErrorCode.CANNOT_CONNECT_NOW,
                                 "the timestamp oracle cannot be reached from node " + env.node())
-                        .withDetail("Last try: " + why + ".")
-                        .withHint(
-                                "A majority of the nodes must be up and connected."
-                                        + MajorityHint.IF_LOST);
+                        .withDetail("Last try: " + why + ".");
             }
             if (hint == null || attempt % 2 == 1) {
                 Cancellation.sleep(env, backoffNanos / 2 + jitter(backoffNanos / 2));

@@ -5,19 +5,32 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.internal.ClusterHealth;
+import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out whether this node can commit, by committing the deletion of a key that never has a value. One probe runs
 /// at a time, and its verdict serves for a second, however many callers ask.
+///
+/// Slow disks, pauses and slow links extend the timeout, so that a load balancer keeps the nodes of a cluster that is slow
+/// but up. Callers then get the previous verdict instead of waiting.
 final class CommitProbe {
     private static final long TIMEOUT_NANOS = 2_000_000_000L;
     private static final long VALID_NANOS = 1_000_000_000L;
+
+    /// The longest wait of a caller while commits are known to be slow.
+    private static final long SHORT_WAIT_NANOS = 500_000_000L;
+
+    /// A commit may wait for the oracle's write and its own, each behind a sync that is under way.
+    private static final int ROUNDS_PER_COMMIT = 4;
 
     private final Env env;
     private final TransactionManager transactions;
@@ -27,7 +40,8 @@ final class CommitProbe {
     /// Guarded by this object's monitor.
     private @Nullable Attempt last;
 
-    private record Attempt(long beganNanos, Promise<Verdict> verdict) {}
+    private record Attempt(
+            long beganNanos, @Nullable String previousProblem, Promise<Verdict> verdict) {}
 
     private record Verdict(long nanos, @Nullable String problem) {}
 
@@ -38,11 +52,44 @@ final class CommitProbe {
     }
 
     /// Why the node cannot commit; null if it can. Waits at most two seconds.
-    @Nullable String problem() {
+    @Nullable String problem(ClusterHealth health) {
         Attempt attempt = current();
-        long leftNanos = attempt.beganNanos() + TIMEOUT_NANOS - env.clock().nanos();
-        Verdict verdict = attempt.verdict().await(env, leftNanos);
-        return verdict == null ? "a test commit did not finish within 2 s" : verdict.problem();
+        long delayNanos = ROUNDS_PER_COMMIT * roundNanos(health);
+        boolean isSlow = delayNanos > SHORT_WAIT_NANOS;
+        long waitNanos = isSlow ? SHORT_WAIT_NANOS : TIMEOUT_NANOS;
+        Verdict verdict =
+                attempt.verdict()
+                        .await(env, attempt.beganNanos() + waitNanos - env.clock().nanos());
+        if (verdict != null) {
+            return verdict.problem();
+        }
+        long timeoutNanos = TIMEOUT_NANOS + (isSlow ? delayNanos : 0);
+        if (isSlow && env.clock().nanos() - attempt.beganNanos() < timeoutNanos) {
+            return attempt.previousProblem();
+        }
+        return "a test commit did not finish within "
+                + TimeUnit.NANOSECONDS.toSeconds(timeoutNanos)
+                + " s";
+    }
+
+    /// The time of a round of replication through the slowest working node; 0 without a majority, when waiting is no use.
+    private static long roundNanos(ClusterHealth health) {
+        Diagnosis diagnosis = new Diagnosis(health);
+        long slowestMicros = 0;
+        for (ClusterHealth.Member member : health.members().values()) {
+            ClusterHealth.Vitals vitals = member.vitals();
+            if (vitals != null && !member.has(ClusterHealth.Fault.STALLED_DISK)) {
+                long syncMicros = Math.max(vitals.syncMicros(), 1000 * vitals.pendingSyncMillis());
+                long linkMicros =
+                        Objects.requireNonNullElse(
+                                diagnosis.majorityRoundTripMicros(member.id()), 0L);
+                slowestMicros =
+                        Math.max(
+                                slowestMicros,
+                                syncMicros + linkMicros + 1000 * vitals.pauseMillis());
+            }
+        }
+        return diagnosis.lacksMajority() ? 0 : 1000 * slowestMicros;
     }
 
     void close() {
@@ -55,7 +102,7 @@ final class CommitProbe {
         Verdict verdict = attempt == null ? null : attempt.verdict().peek();
         if (attempt == null || (verdict != null && nowNanos - verdict.nanos() > VALID_NANOS)) {
             Promise<Verdict> next = new Promise<>();
-            attempt = new Attempt(nowNanos, next);
+            attempt = new Attempt(nowNanos, verdict == null ? null : verdict.problem(), next);
             last = attempt;
             env.tasks().start("commit-probe", () -> closing.run(env, () -> probe(next)));
         }

@@ -28,6 +28,7 @@ final class EventWatch {
     private final Env env;
     private final ClusterNodes cluster;
     private final BooleanSupplier leadsOracle;
+    private final Runnable checkCertificate;
     private final EventFile file;
     private final Promise<Boolean> closed = new Promise<>();
     private final Task watcher;
@@ -38,10 +39,12 @@ final class EventWatch {
     private int version;
     private boolean ledOracle;
 
-    EventWatch(Env env, ClusterNodes cluster, BooleanSupplier leadsOracle) {
+    EventWatch(
+            Env env, ClusterNodes cluster, BooleanSupplier leadsOracle, Runnable checkCertificate) {
         this.env = env;
         this.cluster = cluster;
         this.leadsOracle = leadsOracle;
+        this.checkCertificate = checkCertificate;
         file = new EventFile(env);
         file.load();
         cluster.status().forEach(status -> seen.put(status.node().id(), status));
@@ -92,6 +95,7 @@ final class EventWatch {
             Events.info(env, "leader", name(env.node()) + " leads the timestamp oracle");
         }
         ledOracle = leads;
+        checkCertificate.run();
         file.saveIfChanged();
     }
 

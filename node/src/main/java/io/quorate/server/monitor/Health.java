@@ -33,6 +33,10 @@ public record Health(Level level, String headline, List<String> details) {
                 nodes,
                 node -> node.state().equals("decommissioning"),
                 "being decommissioned.");
+        List<String> faults =
+                nodes.stream().flatMap(node -> node.problems().stream()).distinct().toList();
+        faults.forEach(fault ->
+                details.add(Character.toUpperCase(fault.charAt(0)) + fault.substring(1) + "."));
         int underReplicated = sum(nodes, Overview.Node::underReplicated);
         if (underReplicated > 0) {
             details.add(regionsAre(underReplicated) + " under-replicated.");
@@ -53,11 +57,13 @@ public record Health(Level level, String headline, List<String> details) {
             details.add("Statements that need them wait or fail until they have a leader again.");
             return new Health(Level.UNAVAILABLE, regionsAre(unavailable) + " unavailable", details);
         }
-        if (live < nodes.size() || underReplicated > 0) {
+        if (live < nodes.size() || underReplicated > 0 || !faults.isEmpty()) {
             details.add("Commits succeed, but a further failure may make regions unavailable.");
             return new Health(
                     Level.DEGRADED,
-                    "%d of %d nodes are live".formatted(live, nodes.size()),
+                    live == nodes.size()
+                            ? "The cluster is degraded"
+                            : "%d of %d nodes are live".formatted(live, nodes.size()),
                     details);
         }
         details.addFirst(

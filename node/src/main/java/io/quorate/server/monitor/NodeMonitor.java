@@ -7,6 +7,8 @@ import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.metrics.Latency;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.ClusterHealth;
+import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
@@ -14,12 +16,14 @@ import io.quorate.sql.internal.LoginThrottle;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterClock;
 import io.quorate.txn.api.TransactionManager;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A running node as its HTTP port sees it. Only [#sql] needs a majority of the cluster to answer.
@@ -35,6 +39,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final CommitProbe probe;
     private final LoadHistory history;
     private final LoginThrottle logins;
+    private volatile @Nullable CertificateWatch certificate;
 
     public NodeMonitor(
             Env env,
@@ -52,7 +57,7 @@ public final class NodeMonitor implements AutoCloseable {
         this.servesClients = servesClients;
         this.isDraining = isDraining;
         this.leadsOracle = leadsOracle;
-        events = new EventWatch(env, nodes, leadsOracle);
+        events = new EventWatch(env, nodes, leadsOracle, this::checkCertificate);
         env.metrics().gauge("quorate_server_disk_free_bytes", env.disk()::freeBytes);
         env.metrics().gauge("quorate_server_disk_size_bytes", env.disk()::totalBytes);
         probe = new CommitProbe(env, transactions);
@@ -69,9 +74,41 @@ public final class NodeMonitor implements AutoCloseable {
         return logins;
     }
 
+    /// Begins to report on the node's certificate.
+    ///
+    /// @param expiry of the certificate in use; asked once a second
+    public void watchCertificate(Supplier<Instant> expiry) {
+        certificate = new CertificateWatch(env, expiry);
+    }
+
+    public boolean isCertificateExpired() {
+        CertificateWatch watch = certificate;
+        return watch != null && watch.isExpired();
+    }
+
+    private void checkCertificate() {
+        CertificateWatch watch = certificate;
+        if (watch != null) {
+            watch.round();
+        }
+    }
+
     /// Why clients should go elsewhere; null if the node accepts them and can commit. Waits at most two seconds.
     public @Nullable String whyNotReady() {
-        return isDraining.getAsBoolean() ? "the node is draining" : whyNoCommits();
+        if (isDraining.getAsBoolean()) {
+            return "the node is draining";
+        }
+        if (nodes.clusterHealth()
+                .nodesWith(ClusterHealth.Fault.STALLED_DISK)
+                .contains(env.node())) {
+            return "the node's disk has stalled";
+        }
+        String problem = whyNoCommits();
+        if (problem == null) {
+            return null;
+        }
+        String causes = new Diagnosis(nodes.clusterHealth()).causes();
+        return causes.isEmpty() ? problem : problem + "; " + causes;
     }
 
     private @Nullable String whyNoCommits() {
@@ -79,7 +116,7 @@ public final class NodeMonitor implements AutoCloseable {
             return "a restore of this cluster is not finished";
         }
         return servesClients.getAsBoolean()
-                ? probe.problem()
+                ? probe.problem(nodes.clusterHealth())
                 : "the node does not accept SQL clients";
     }
 
@@ -108,10 +145,11 @@ public final class NodeMonitor implements AutoCloseable {
                                 .toList(),
                         Math.clamp(seconds, 1, LoadHistory.SECONDS_MAX));
         Map<NodeId, ClusterClock.Offsets> clocks = clock == null ? Map.of() : clock.offsets();
+        Diagnosis diagnosis = new Diagnosis(nodes.clusterHealth());
         List<Overview.Node> described = new ArrayList<>();
         for (NodeHealth health : members) {
             NodeId id = health.status().node().id();
-            described.add(describe(health, loads.get(id), clocks.get(id)));
+            described.add(describe(health, diagnosis, loads.get(id), clocks.get(id)));
         }
         probing.join();
         int self = env.node().value();
@@ -119,6 +157,7 @@ public final class NodeMonitor implements AutoCloseable {
                 self,
                 Health.of(self, described, problem.get()),
                 described,
+                diagnosis.health().links().stream().map(NodeMonitor::describeLink).toList(),
                 points(loads.values(), newestSecond));
     }
 
@@ -134,12 +173,17 @@ public final class NodeMonitor implements AutoCloseable {
     }
 
     private static Overview.Node describe(
-            NodeHealth health, @Nullable NodeLoad load, ClusterClock.@Nullable Offsets offsets) {
+            NodeHealth health,
+            Diagnosis diagnosis,
+            @Nullable NodeLoad load,
+            ClusterClock.@Nullable Offsets offsets) {
         NodeStatus status = health.status();
         NodeRecord node = status.node();
         boolean answers = health.state().isAnswering();
         NodeHealth.Use use = health.use();
         NodeHealth.Host host = health.host();
+        ClusterHealth.Member member = diagnosis.health().member(node.id());
+        ClusterHealth.Fault handicap = member == null ? null : member.handicap();
         return new Overview.Node(
                 node.id().value(),
                 node.address(),
@@ -156,7 +200,16 @@ public final class NodeMonitor implements AutoCloseable {
                 health.underReplicated(),
                 health.unavailable(),
                 offsets == null ? null : offsets.clockMillis(),
-                host);
+                host,
+                member == null ? null : member.vitals(),
+                member == null ? List.of() : member.faults(),
+                handicap == null ? null : handicap.label(),
+                diagnosis.problems(node.id(), host));
+    }
+
+    private static Overview.Link describeLink(ClusterHealth.Link link) {
+        return new Overview.Link(
+                link.from().value(), link.to().value(), link.isUp(), link.roundTripMicros());
     }
 
     /// Aligns the samples by their age, so the nodes' clocks need not agree.

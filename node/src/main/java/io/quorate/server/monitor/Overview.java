@@ -1,5 +1,6 @@
 package io.quorate.server.monitor;
 
+import io.quorate.raftstore.internal.ClusterHealth;
 import io.quorate.raftstore.internal.NodeHealth;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param node the one that was asked
 /// @param load a point per second, oldest first, summed over the nodes that answered
-public record Overview(int node, Health health, List<Node> nodes, List<Point> load) {
+public record Overview(
+        int node, Health health, List<Node> nodes, List<Link> links, List<Point> load) {
 
     /// A member of the cluster. The figures are null if it does not answer.
     ///
@@ -33,7 +35,14 @@ public record Overview(int node, Health health, List<Node> nodes, List<Point> lo
             @Nullable Integer underReplicated,
             @Nullable Integer unavailable,
             @Nullable Long clockOffsetMillis,
-            NodeHealth.@Nullable Host host) {}
+            NodeHealth.@Nullable Host host,
+            ClusterHealth.@Nullable Vitals vitals,
+            List<ClusterHealth.Fault> faults,
+            @Nullable String avoidedFor,
+            List<String> problems) {}
+
+    /// One direction between two members, as in `quorate_internal.links`.
+    public record Link(int from, int to, boolean reachable, @Nullable Long roundTripMicros) {}
 
     /// The statements that finished in one second. Latencies are in seconds, and null if there were none.
     ///

@@ -12,6 +12,7 @@ import io.quorate.common.env.scheduler.Scheduler;
 import io.quorate.common.env.usage.MemoryUse;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.metrics.Latency;
+import io.quorate.common.version.ClusterFeature;
 import io.quorate.pgwire.ClientTls;
 import io.quorate.pgwire.CommitFaults;
 import io.quorate.pgwire.PgServer;
@@ -36,6 +37,7 @@ import io.quorate.server.backup.schedule.BackupSchedule;
 import io.quorate.server.backup.schedule.BackupScheduler;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.monitor.Release;
+import io.quorate.server.security.NodeCertificates;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.internal.DrainWire;
@@ -282,6 +284,9 @@ public final class QuorateNode implements AutoCloseable {
 
     /// @param tls null to offer clients none
     public void listen(InetSocketAddress address, @Nullable ClientTls tls) {
+        if (tls != null && tls.contexts() instanceof NodeCertificates certificates) {
+            monitor.watchCertificate(certificates::expiry);
+        }
         pgServer.set(PgServer.start(env, sql, address, tls, clientSocketsMax));
     }
 
@@ -420,7 +425,10 @@ public final class QuorateNode implements AutoCloseable {
                 server == null ? 0 : server.clientCount(),
                 memory.residentBytes(),
                 memory.totalBytes(),
-                env.disk().freeBytes());
+                env.disk().freeBytes(),
+                server != null
+                        && ClusterFeature.HEALTH_REPORTS.isActive(env)
+                        && monitor.isCertificateExpired());
     }
 
     private void endClients() {

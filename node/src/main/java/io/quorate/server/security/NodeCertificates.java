@@ -9,9 +9,10 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
@@ -19,6 +20,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -36,12 +38,10 @@ public final class NodeCertificates implements Supplier<SSLContext> {
     static final String COMMON_NAME = "CN=quorate-node";
 
     private static final Logger log = LoggerFactory.getLogger(NodeCertificates.class);
-    private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
 
     private final Path directory;
     private List<String> stamps; // guarded by this
     private Loaded loaded; // guarded by this
-    private Instant nextWarning = Instant.MIN; // guarded by this
 
     private record Loaded(SSLContext context, Instant expiry) {}
 
@@ -54,7 +54,16 @@ public final class NodeCertificates implements Supplier<SSLContext> {
 
     /// For either end of a connection. It trusts only nodes of the cluster.
     @Override
-    public synchronized SSLContext get() {
+    public SSLContext get() {
+        return reloadIfChanged().context();
+    }
+
+    /// When the certificate in use, or one that it depends on, expires.
+    public Instant expiry() {
+        return reloadIfChanged().expiry();
+    }
+
+    private synchronized Loaded reloadIfChanged() {
         List<String> current = stamps();
         if (!current.equals(stamps)) {
             stamps = current;
@@ -66,12 +75,7 @@ public final class NodeCertificates implements Supplier<SSLContext> {
                 log.warn("keeping the previous certificates reason=\"{}\"", invalid.toString());
             }
         }
-        Instant now = Instant.now();
-        if (now.isAfter(nextWarning) && now.plus(EXPIRY_WARNING).isAfter(loaded.expiry())) {
-            nextWarning = now.plus(Duration.ofDays(1));
-            log.warn("renew the node certificate with `quorate cert` expiry={}", loaded.expiry());
-        }
-        return loaded.context();
+        return loaded;
     }
 
     private List<String> stamps() {
@@ -114,7 +118,7 @@ public final class NodeCertificates implements Supplier<SSLContext> {
             keys.init(own, noPassword);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), new TrustManager[] {trust}, null);
-            return new Loaded(context, chain[0].getNotAfter().toInstant());
+            return new Loaded(context, expiryOf(chain, authorities));
         } catch (GeneralSecurityException invalid) {
             throw new IOException(
                     "%s is not a valid node certificate of %s: %s"
@@ -124,6 +128,18 @@ public final class NodeCertificates implements Supplier<SSLContext> {
                                     invalid.getMessage()),
                     invalid);
         }
+    }
+
+    private static Instant expiryOf(X509Certificate[] chain, List<X509Certificate> authorities) {
+        X500Principal root = chain[chain.length - 1].getIssuerX500Principal();
+        Optional<X509Certificate> authority =
+                authorities.stream()
+                        .filter(each -> each.getSubjectX500Principal().equals(root))
+                        .max(Comparator.comparing(X509Certificate::getNotAfter));
+        return Stream.concat(Stream.of(chain), authority.stream())
+                .map(each -> each.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /// Accepts a valid chain whose subject is a node. Host names do not count: nodes change their addresses.

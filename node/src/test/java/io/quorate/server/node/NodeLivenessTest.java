@@ -13,9 +13,11 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +56,8 @@ class NodeLivenessTest {
                 await(observer, "liveness", "live", "live", "live");
                 await(observer, "under_replicated", "0", "0", "0");
 
+                checkCertificateExpiry(first, third, observer);
+
                 try (Connection client = connect(third)) {
                     third.resign();
                     assertThatExceptionOfType(SQLException.class)
@@ -64,6 +68,19 @@ class NodeLivenessTest {
                 assertThat(nodes(observer, "liveness").getLast()).isEqualTo("stopping");
             }
         }
+    }
+
+    private static void checkCertificateExpiry(
+            QuorateNode first, QuorateNode third, Connection observer) throws SQLException {
+        AtomicReference<Instant> expiry = new AtomicReference<>(Instant.EPOCH);
+        third.monitor().watchCertificate(expiry::get);
+        await(observer, "problems", "null", "null", "the certificate of node 3 has expired");
+        Health health = first.monitor().overview(1).health();
+        assertThat(health.level()).isEqualTo(Health.Level.DEGRADED);
+        assertThat(health.details()).contains("The certificate of node 3 has expired.");
+
+        expiry.set(Instant.parse("9999-01-01T00:00:00Z"));
+        await(observer, "problems", "null", "null", "null");
     }
 
     private static void await(Connection connection, String column, String... values)

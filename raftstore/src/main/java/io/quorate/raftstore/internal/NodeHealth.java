@@ -1,5 +1,6 @@
 package io.quorate.raftstore.internal;
 
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.OneByte;
 import io.quorate.raftstore.api.NodeStatus;
 import java.util.Locale;
@@ -23,12 +24,14 @@ public record NodeHealth(
     /// @param connections of SQL clients
     /// @param memoryBytes resident
     /// @param memoryBytesMax of the machine or container
+    /// @param isCertificateExpired false before cluster version 4
     public record Host(
             String release,
             int connections,
             long memoryBytes,
             long memoryBytesMax,
-            long diskFreeBytes) {}
+            long diskFreeBytes,
+            @Added(1) boolean isCertificateExpired) {}
 
     /// Over the last five seconds.
     ///

@@ -5,6 +5,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.event.Events;
 import io.quorate.common.version.ClusterFeature;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.NodeDirectory;
@@ -282,9 +283,13 @@ final class ReplicaSurvey {
     }
 
     private int countUnderReplicated(List<ReplicaProgress> replicas) {
-        int wanted =
-                Math.min(
-                        config.replicas(), directory.map().nodesIn(NodeRecord.State.ACTIVE).size());
+        // A decommission leaves enough nodes, but a recovery removes all and starts with one.
+        ClusterMap map = directory.map();
+        int size =
+                Math.max(
+                        map.nodesIn(NodeRecord.State.ACTIVE).size(),
+                        map.nodesIn(NodeRecord.State.REMOVED).size());
+        int wanted = Math.min(config.replicas(), size);
         int count = 0;
         for (ReplicaProgress replica : replicas) {
             if (replica.isLeading()

@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.server.training.TrainingRun;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,7 +34,8 @@ final class RehearseCommand implements Callable<Integer> {
     private int rounds = 6;
 
     @Override
-    public Integer call() throws SQLException, InterruptedException, ExecutionException {
+    public Integer call()
+            throws IOException, SQLException, InterruptedException, ExecutionException {
         new TrainingRun(new Running(), node -> Running.awaitReady(node, READY_TIMEOUT))
                 .run(data.toAbsolutePath(), rounds);
         return 0;

@@ -57,10 +57,16 @@ final class Running implements Halt {
                     throw new IllegalStateException(
                             node.id() + " is not ready: " + notYet.getMessage(), notYet);
                 }
-                if (waited.toSeconds() >= NOTICE_SECONDS
-                        && !Objects.equals(logged, notYet.code().sqlState())) {
-                    logged = notYet.code().sqlState();
-                    log.warn("not ready yet node={} reason=\"{}\"", node.id(), notYet.getMessage());
+                QuorateException why = node.monitor().sql().diagnose(notYet);
+                String kind = why.sqlState() + why.hint();
+                if (waited.toSeconds() >= NOTICE_SECONDS && !kind.equals(logged)) {
+                    logged = kind;
+                    log.warn(
+                            "not ready yet node={} reason=\"{}\" detail=\"{}\" hint=\"{}\"",
+                            node.id(),
+                            why.message(),
+                            Objects.requireNonNullElse(why.detail(), ""),
+                            Objects.requireNonNullElse(why.hint(), ""));
                 }
                 LockSupport.parkNanos(PROBE_NANOS);
             }
@@ -75,9 +81,7 @@ final class Running implements Halt {
                 .start(() -> {
                     try {
                         while (!ready.await(NOTICE_SECONDS, TimeUnit.SECONDS)) {
-                            log.warn(
-                                    "waiting for a majority of the cluster peers={} hint=\"if it is lost for good, see quorate recover\"",
-                                    peers);
+                            log.warn("waiting for a majority of the cluster peers={}", peers);
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();

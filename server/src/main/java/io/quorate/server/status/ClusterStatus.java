@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// @param nodes each by column name, in the order of the columns
 public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
     private static final String CLUSTER_VERSION = "cluster_version";
+    private static final String PROBLEMS = "problems";
     private static final String BYTES = "_bytes";
-    private static final Set<String> SILENT = Set.of("unreachable", "dead");
+    private static final Set<String> FAILED = Set.of("unreachable", "dead", "stalled");
 
     public static ClusterStatus read(Connection connection) throws SQLException {
         List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
@@ -40,13 +41,21 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
 
     public Level level() {
         List<String> members = liveness();
-        long silent = members.stream().filter(SILENT::contains).count();
-        if (sum("unavailable") > 0 || 2 * silent >= members.size()) {
+        long failed = members.stream().filter(FAILED::contains).count();
+        if (sum("unavailable") > 0 || 2 * failed >= members.size()) {
             return Level.UNAVAILABLE;
         }
-        return live() < members.size() || sum("under_replicated") > 0
+        return live() < members.size() || sum("under_replicated") > 0 || !problems().isEmpty()
                 ? Level.DEGRADED
                 : Level.HEALTHY;
+    }
+
+    /// Slow disks, pauses, broken links and expired certificates, each once.
+    public List<String> problems() {
+        return nodes.stream()
+                .flatMap(row -> items(row.get(PROBLEMS), "; ").stream())
+                .distinct()
+                .toList();
     }
 
     /// A column of a node's row; null also if there is no such node.
@@ -69,6 +78,16 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
                 return "node " + id + " is " + liveness;
             }
         }
+        // Any two of the remaining nodes may hold the other replicas of a region.
+        for (Map<String, @Nullable Object> row : nodes) {
+            for (String peer : items(row.get("broken_links"), ",")) {
+                if (row.get("node") instanceof Integer id
+                        && id != node
+                        && Integer.parseInt(peer) != node) {
+                    return "the link between nodes " + id + " and " + peer + " is broken";
+                }
+            }
+        }
         if (liveness().size() == 2 && get(node, "liveness") != null) {
             return "the other node alone is no majority";
         }
@@ -84,6 +103,7 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
         all.put("under_replicated", sum("under_replicated"));
         all.put("unavailable", sum("unavailable"));
         all.put(CLUSTER_VERSION, nodes.getFirst().get(CLUSTER_VERSION));
+        all.put(PROBLEMS, problems());
         all.put("nodes", nodes);
         return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(all);
     }
@@ -95,7 +115,7 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
             table.add(new StringBuilder());
         }
         for (String column : nodes.getFirst().keySet()) {
-            if (column.equals(CLUSTER_VERSION)) {
+            if (column.equals(CLUSTER_VERSION) || column.equals(PROBLEMS)) {
                 continue;
             }
             List<String> cells = new ArrayList<>(List.of(column.replace(BYTES, "")));
@@ -114,14 +134,26 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
         return lines;
     }
 
+    /// A line of summary, and one for each problem.
     public String verdict() {
-        return "the cluster is %s: %d of %d members live, %d under-replicated and %d unavailable regions"
-                .formatted(
-                        label(),
-                        live(),
-                        liveness().size(),
-                        sum("under_replicated"),
-                        sum("unavailable"));
+        String summary =
+                "the cluster is %s: %d of %d members live, %d under-replicated and %d unavailable regions"
+                        .formatted(
+                                label(),
+                                live(),
+                                liveness().size(),
+                                sum("under_replicated"),
+                                sum("unavailable"));
+        List<String> lines = new ArrayList<>(List.of(summary));
+        lines.addAll(problems());
+        if (liveness().size() < 3 && sum("under_replicated") > 0) {
+            lines.add("three replicas need three nodes: add nodes with `quorate node --join`");
+        }
+        return String.join("\n  ", lines);
+    }
+
+    private static List<String> items(@Nullable Object value, String separator) {
+        return value instanceof String list ? List.of(list.split(separator)) : List.of();
     }
 
     private static String text(String column, @Nullable Object value) {

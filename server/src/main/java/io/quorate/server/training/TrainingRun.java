@@ -1,7 +1,14 @@
 package io.quorate.server.training;
 
 import io.quorate.common.env.MachineEnv.Halt;
+import io.quorate.server.monitor.MetricsPage;
+import io.quorate.server.net.http.HttpListener;
 import io.quorate.server.node.QuorateNode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Proxy;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -28,6 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class TrainingRun {
     private static final Logger log = LoggerFactory.getLogger(TrainingRun.class);
     private static final int NODES = 3;
+    private static final String SCRAPE =
+            "GET /metrics HTTP/1.1\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n";
 
     /// Rounds of `load.sql` for each round that a protocol makes of `application.sql`.
     private static final int LOAD_ROUNDS_PER_APPLICATION_ROUND = 20;
@@ -64,7 +73,7 @@ public final class TrainingRun {
     /// @param data an empty directory
     /// @param rounds of `load.sql`, by all clients together
     public void run(Path data, int rounds)
-            throws SQLException, InterruptedException, ExecutionException {
+            throws IOException, SQLException, InterruptedException, ExecutionException {
         try (TcpCluster cluster = new TcpCluster(NODES, data, clusterId, onHalt)) {
             for (QuorateNode node : cluster.nodes()) {
                 node.setInitialPassword(password, false);
@@ -78,8 +87,24 @@ public final class TrainingRun {
                 runScript(connection, "load-tables.sql");
                 runScript(connection, "application-tables.sql");
             }
+            scrape(cluster.nodes().getFirst());
             runLoad(ports, rounds);
             runApplication(ports, Math.ceilDiv(rounds, LOAD_ROUNDS_PER_APPLICATION_ROUND));
+        }
+    }
+
+    /// Loads the classes of HTTP and of the metrics page, for which a node's first scrape would wait.
+    private static void scrape(QuorateNode node) throws IOException {
+        MetricsPage page = new MetricsPage();
+        try (HttpListener http =
+                        new HttpListener(
+                                TcpCluster.loopback(0),
+                                null,
+                                request -> page.render(node.monitor(), request.header("accept")));
+                Socket client = new Socket(Proxy.NO_PROXY)) {
+            client.connect(http.address());
+            client.getOutputStream().write(SCRAPE.getBytes(StandardCharsets.US_ASCII));
+            client.getInputStream().transferTo(OutputStream.nullOutputStream());
         }
     }
 

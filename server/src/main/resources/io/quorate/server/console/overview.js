@@ -1,6 +1,7 @@
 import {get} from './api.js';
 import {chart, legend, SECONDS_MAX} from './chart.js';
 import {h} from './dom.js';
+import {linksCard} from './links.js';
 import {bytes, card, count, decimal, duration, nodeName, nodeState, sum, table, tiles} from './parts.js';
 
 const TONES = {HEALTHY: 'good', DEGRADED: 'warn', UNAVAILABLE: 'bad'};
@@ -26,7 +27,7 @@ async function load() {
 
 const alarming = (tone, number) => h(number > 0 ? `span.${tone}` : 'span', count(number));
 
-function render({node, health, nodes}) {
+function render({node, health, nodes, links}) {
   const recent = points.slice(-5);
   const rate = key => recent.length ? sum(recent, point => point[key]) / recent.length : null;
   const busy = recent.findLast(point => point.statements > 0);
@@ -64,6 +65,7 @@ function render({node, health, nodes}) {
         millis == null ? count(null) : `${count(millis)} ms`},
       {title: 'Version', cell: each => each.host?.release ?? '–'},
     ].filter(Boolean), nodes)),
+    linksCard(nodes, links),
   ];
 }
 

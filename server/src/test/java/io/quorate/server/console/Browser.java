@@ -127,7 +127,7 @@ final class Browser implements AutoCloseable {
                                 "--no-first-run",
                                 "--no-proxy-server",
                                 "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
-                                "--window-size=1200,950"));
+                                "--window-size=1200,1250"));
         if (System.getProperty("user.name").equals("root")) {
             flags.add("--no-sandbox");
         }
@@ -147,7 +147,8 @@ final class Browser implements AutoCloseable {
         throw new IOException("chromedriver did not start");
     }
 
-    private String find(String xpath) throws IOException, InterruptedException {
+    /// Waits for an element, and returns its WebDriver path.
+    String find(String xpath) throws IOException, InterruptedException {
         return "/element/"
                 + post("/element", Map.of("using", "xpath", "value", xpath))
                         .elements()

@@ -18,10 +18,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console's pages in Chromium. Needs `chromedriver` on the PATH.
-@Timeout(400)
+@Timeout(1000)
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 final class BrowserTest {
     private static final String MARKUP = "<img id=injected src=icon.svg>";
+    private static final String LINK = "//span[@title='From node %d to node %d']";
     private static final String REPEAT_PARTITION =
             """
             window.partitions = setInterval(async () => {
@@ -126,7 +127,7 @@ final class BrowserTest {
                                 "demo",
                                 "bank",
                                 "--console",
-                                "--seconds=300",
+                                "--seconds=900",
                                 "--workers=4",
                                 "--data=" + directory);
                     }
@@ -158,6 +159,7 @@ final class BrowserTest {
 
             browser.click("//a[.='Bank']");
             browser.await("partitioned");
+            showsEachPartialFailure(browser);
             browser.screenshot("bank");
             assertThat(browser.await("found the opening total of 16,000"))
                     .doesNotContain("did not");
@@ -167,6 +169,58 @@ final class BrowserTest {
         } finally {
             demo.cancel(true);
         }
+    }
+
+    private static void showsEachPartialFailure(Browser browser) throws Exception {
+        assertOverviewShows(
+                browser,
+                "Partial cut",
+                "partly cut",
+                "//p[contains(., 'The link between nodes 2 and 3 is broken')]",
+                LINK.formatted(2, 3) + "[.='down']",
+                LINK.formatted(3, 2) + "[.='down']",
+                LINK.formatted(1, 2) + "[contains(., 's')]");
+        assertOverviewShows(
+                browser,
+                "Slow links",
+                "slow links",
+                LINK.formatted(1, 2)
+                        + "/span[contains(@class, 'warn')][number(substring-before(., ' ms')) >= 400]");
+        assertOverviewShows(
+                browser,
+                "Slow disk",
+                "slow disk",
+                "//p[contains(., 'The disk of node 2 is slow')]",
+                "//tr[td[.='Node 2']]/td[.='slow disk']");
+        assertOverviewShows(
+                browser, "Slow CPU", "slow node", "//p[contains(., 'Node 2 keeps pausing')]");
+        assertOverviewShows(
+                browser,
+                "One-way cut",
+                "cut one way",
+                "//p[contains(., 'Node 2 is not answering')]");
+        assertOverviewShows(
+                browser, "Stalled disk", "stalled disk", "//tr[td[.='Node 2']]/td[.='stalled']");
+    }
+
+    /// Injects a fault into node 2 from the bank's page, waits for the elements in the overview, and repairs the node.
+    private static void assertOverviewShows(
+            Browser browser, String button, String badge, String... xpaths) throws Exception {
+        browser.click("//button[@aria-label='" + button + " on node 2' and not(@disabled)]");
+        browser.find("//span[contains(@class, 'badge')][.='" + badge + "']");
+        browser.click("//a[.='Overview']");
+        for (String xpath : xpaths) {
+            browser.find(xpath);
+        }
+        browser.screenshot(badge.replace(' ', '-'));
+        browser.click("//a[.='Bank']");
+        browser.await("accounts hold");
+        // On a busy machine the fault may have ended by itself.
+        browser.evaluate("document.querySelector('[aria-label=\"Repair node 2\"]')?.click()");
+        browser.click("//a[.='Overview']");
+        browser.await("The cluster is healthy");
+        browser.click("//a[.='Bank']");
+        browser.await("accounts hold");
     }
 
     private static void assertShownAsText(Browser browser, String page) throws Exception {

@@ -17,6 +17,7 @@ class ClusterStatusTest {
         assertThat(of("live", "removed", "removed").level()).isEqualTo(Level.HEALTHY);
         assertThat(of("live", "drained", "recovering").level()).isEqualTo(Level.DEGRADED);
         assertThat(of("live", "live", "dead").level()).isEqualTo(Level.DEGRADED);
+        assertThat(of("live", "stalled", "dead").level()).isEqualTo(Level.UNAVAILABLE);
         assertThat(of("live", "unreachable", "dead").level()).isEqualTo(Level.UNAVAILABLE);
 
         ClusterStatus status = of("live", "live", "live");
@@ -38,6 +39,21 @@ class ClusterStatusTest {
         ClusterStatus status = of("live", "live", "live");
         status.nodes().get(0).put("under_replicated", 1);
         assertThat(status.riskOfStopping(3)).contains("lack replicas");
+    }
+
+    @Test
+    void onlyAnEndOfABrokenLinkMayStop() {
+        ClusterStatus status = of("live", "live", "live");
+        String link = "the link between nodes 2 and 3 is broken";
+        String disk = "the disk of node 3 is slow (700 ms per sync)";
+        status.nodes().get(1).putAll(Map.of("broken_links", "3", "problems", link));
+        status.nodes().get(2).putAll(Map.of("broken_links", "2", "problems", disk + "; " + link));
+
+        assertThat(status.level()).isEqualTo(Level.DEGRADED);
+        assertThat(status.verdict()).containsOnlyOnce(link).contains(disk);
+        assertThat(status.riskOfStopping(1)).isEqualTo(link);
+        assertThat(status.riskOfStopping(2)).isNull();
+        assertThat(status.riskOfStopping(3)).isNull();
     }
 
     /// With only the columns that every release has.

@@ -2,10 +2,13 @@ package io.quorate.sql;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.common.metrics.Event;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.PlacementRules;
 import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.MergePolicy;
@@ -83,6 +86,7 @@ import io.quorate.sql.session.transaction.SessionClock;
 import io.quorate.sql.system.ColocationGroupsView;
 import io.quorate.sql.system.EventsView;
 import io.quorate.sql.system.JobsView;
+import io.quorate.sql.system.LinksView;
 import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
@@ -90,6 +94,7 @@ import io.quorate.sql.system.TableRegionsView;
 import io.quorate.sql.system.TableSizesView;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TransactionManager;
@@ -240,6 +245,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                                 TableRegionsView.of(env, regions),
                                 TableSizesView.of(env, regions),
                                 EventsView.of(events),
+                                LinksView.of(meta),
                                 JobsView.of(jobs.registry()),
                                 ColocationGroupsView.of(env)),
                         replicationSlots::all);
@@ -475,6 +481,15 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     /// For Quorate's own modules. Its type is internal, so any release may change it.
     public Jobs jobs() {
         return services.jobs();
+    }
+
+    /// Names the missing nodes, slow disks and broken links in a 57P03.
+    @Override
+    public QuorateException diagnose(QuorateException error) {
+        ClusterNodes nodes = meta.membership();
+        return nodes != null && error.code() == ErrorCode.CANNOT_CONNECT_NOW
+                ? new Diagnosis(nodes.clusterHealth()).explain(error)
+                : error;
     }
 
     /// The recent events of all nodes that answer, newest first. Needs no majority.

@@ -20,7 +20,6 @@ import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.internal.RegionCall;
 import io.quorate.region.internal.RegionCaller;
 import io.quorate.region.internal.RegionTask;
-import io.quorate.tso.internal.MajorityHint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -284,10 +283,7 @@ public final class RegionCalls {
         }
         log.info("region does not answer key={} why=\"{}\"", key, why);
         return new QuorateException(ErrorCode.CANNOT_CONNECT_NOW, "a region does not answer")
-                .withDetail("Last try: " + why + ".")
-                .withHint(
-                        "A majority of its replicas must be up and connected; then try again."
-                                + MajorityHint.IF_LOST);
+                .withDetail("Last try: " + why + ".");
     }
 
     /// How many bytes an item adds to a request.

@@ -26,6 +26,9 @@ import picocli.CommandLine.Spec;
 public final class DrainCommand implements Callable<Integer> {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /// A new leader counts its group as under-replicated until each follower has answered it.
+    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     @Spec private @Nullable CommandSpec spec;
 
     @Mixin private ClusterOptions cluster = new ClusterOptions();
@@ -52,7 +55,9 @@ public final class DrainCommand implements Callable<Integer> {
             description = "further time for transactions to finish (default: ${DEFAULT-VALUE})")
     private int transactionSeconds = DrainWire.TIMEOUT_SECONDS;
 
-    @Option(names = "--force", description = "also while other nodes or replicas are missing")
+    @Option(
+            names = "--force",
+            description = "also while other nodes, links or replicas are missing")
     private boolean force;
 
     @Option(names = "--cancel", description = "let a draining or drained node serve again")
@@ -93,9 +98,30 @@ public final class DrainCommand implements Callable<Integer> {
             while (!isDrained(ClusterStatus.read(connection))) {
                 LockSupport.parkNanos(POLL_NANOS);
             }
+            if (!force) {
+                confirmSafety(connection);
+            }
         }
         show("node " + node + " is drained and can be stopped");
         return 0;
+    }
+
+    /// Checks the other nodes again, since one of them or a link may have failed during the drain.
+    private void confirmSafety(Connection connection) throws SQLException {
+        long deadlineNanos = System.nanoTime() + SETTLE_NANOS;
+        while (true) {
+            ClusterStatus status = ClusterStatus.read(connection);
+            String risk = status.riskOfStopping(node);
+            if (isDrained(status) && risk == null) {
+                return;
+            }
+            if (risk != null && System.nanoTime() - deadlineNanos > 0) {
+                throw new IllegalStateException(
+                        "node %d has no clients left, but stopping it is not safe now: %s. Repeat the command later, or undo the drain with --cancel"
+                                .formatted(node, risk));
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
     }
 
     /// Shows the progress.

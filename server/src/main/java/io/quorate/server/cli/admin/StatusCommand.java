@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
             "0:a node answered; with --check, the cluster is healthy",
             "1:no node could be asked",
             "2:wrong usage",
-            "3:with --check: a node is not live, or regions are under-replicated",
+            "3:with --check: a node is not live, regions are under-replicated, or a disk, link, process or certificate has a problem",
             "4:with --check: regions are unavailable, or half of the nodes do not answer"
         },
         mixinStandardHelpOptions = true)

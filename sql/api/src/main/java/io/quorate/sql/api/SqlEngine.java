@@ -1,5 +1,6 @@
 package io.quorate.sql.api;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,11 @@ public interface SqlEngine {
     /// Forwards a cancel request to the node that has the session, which checks [Client#hasCancelKey].
     /// Throws CONNECTION_FAILURE if that node does not answer. An engine without peers does nothing.
     default void forwardCancel(int processId, int key) {}
+
+    /// Completes an error on its way to a client with what the node knows of its cause. Never blocks.
+    default QuorateException diagnose(QuorateException error) {
+        return error;
+    }
 
     /// A session for this process itself.
     default Session open(String user, String database, Map<String, String> settings) {

@@ -96,7 +96,6 @@ record Ingester(Env env, RegionClient regions) {
 
     private static QuorateException unwritten(String why) {
         return new QuorateException(
-                        ErrorCode.CANNOT_CONNECT_NOW, "rows could not be restored: " + why)
-                .withHint("A majority of each region's replicas must be up and connected.");
+                ErrorCode.CANNOT_CONNECT_NOW, "rows could not be restored: " + why);
     }
 }

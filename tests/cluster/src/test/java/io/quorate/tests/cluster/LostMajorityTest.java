@@ -136,6 +136,8 @@ final class LostMajorityTest {
             assertThat(acknowledged).as("neither kept nor listed").isEmpty();
             Sql.execute(
                     url, "INSERT INTO ledger (id, debit, credit, note) VALUES (-1, 0, 0, 'later')");
+            assertThat(run(3, List.of("status", "--check", "--url", url)))
+                    .contains("degraded: 1 of 1 members live", "three replicas need three nodes");
             Sql.execute(url, "ADMIN COMPACT");
             Sql.execute(url, "ADMIN CHECK REPLICAS");
 

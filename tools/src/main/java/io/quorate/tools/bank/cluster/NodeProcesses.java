@@ -151,13 +151,18 @@ public final class NodeProcesses implements BankCluster {
         signal(index, "CONT");
     }
 
+    /// The TCP links between the nodes.
+    public PeerRelays links() {
+        return Objects.requireNonNull(relays, "only the links of relayed nodes can be changed");
+    }
+
     /// Cuts a node off from the other nodes, but not from clients.
     public void isolate(int index) {
-        Objects.requireNonNull(relays, "only relayed nodes can be isolated").isolate(index + 1);
+        links().isolate(index + 1);
     }
 
     public void heal() {
-        Objects.requireNonNull(relays, "only relayed nodes can be isolated").heal();
+        links().heal();
     }
 
     /// Sends a line of `FaultCommands`, such as `slow-disk 1 700`, to every running node. A restarted node knows of no fault.

@@ -137,9 +137,7 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
             Cancellation.check();
             if (!(sent instanceof RegionClient.SendResult.Regroup)) {
                 throw new QuorateException(
-                                ErrorCode.CANNOT_CONNECT_NOW,
-                                "the catalog's region does not answer")
-                        .withHint("A majority of its replicas must be up and connected.");
+                        ErrorCode.CANNOT_CONNECT_NOW, "the catalog's region does not answer");
             }
         }
     }

@@ -14,7 +14,6 @@ import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.lock.rpc.LockSync;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.tso.internal.MajorityHint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -268,9 +267,7 @@ public final class LockClient {
 
     private QuorateException unreachable() {
         return new QuorateException(
-                        ErrorCode.CANNOT_CONNECT_NOW,
-                        "the lock service cannot be reached from node " + env.node())
-                .withHint(
-                        "A majority of the nodes must be up and connected." + MajorityHint.IF_LOST);
+                ErrorCode.CANNOT_CONNECT_NOW,
+                "the lock service cannot be reached from node " + env.node());
     }
 }

@@ -9,6 +9,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.ClusterHealth;
+import io.quorate.raftstore.internal.Diagnosis;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.ddl.region.TableReplicas;
@@ -54,7 +56,13 @@ final class NodeStatements {
                     OutputColumn.computed("memory_bytes", SqlType.INT8),
                     OutputColumn.computed("memory_max_bytes", SqlType.INT8),
                     OutputColumn.computed("disk_free_bytes", SqlType.INT8),
-                    OutputColumn.computed("version", SqlType.TEXT));
+                    OutputColumn.computed("version", SqlType.TEXT),
+                    OutputColumn.computed("sync_ms", SqlType.FLOAT8),
+                    OutputColumn.computed("pause_ms", SqlType.INT8),
+                    OutputColumn.computed("round_trip_ms", SqlType.FLOAT8),
+                    OutputColumn.computed("broken_links", SqlType.TEXT),
+                    OutputColumn.computed("avoided_for", SqlType.TEXT),
+                    OutputColumn.computed("problems", SqlType.TEXT));
 
     private static final long CALL_NANOS = 10_000_000_000L;
 
@@ -72,9 +80,10 @@ final class NodeStatements {
         visibleSchema = transactions.visibleSchema();
     }
 
-    /// Also works without a majority.
+    /// Tests the links first, so that a script sees one that has just broken. Also works without a majority.
     UtilityResult show() {
         ClusterNodes membership = membership();
+        Diagnosis diagnosis = new Diagnosis(membership.probeHealth());
         long version = membership.map().version();
         ClusterClock clock = ClusterClock.of(meta);
         Map<NodeId, ClusterClock.Offsets> clocks = clock == null ? Map.of() : clock.offsets();
@@ -88,6 +97,15 @@ final class NodeStatements {
             NodeHealth.Use use = health.use();
             NodeHealth.Host host = health.host();
             ClusterClock.Offsets offsets = clocks.get(node.id());
+            ClusterHealth.Member member = diagnosis.health().member(node.id());
+            ClusterHealth.Vitals vitals = member == null ? null : member.vitals();
+            ClusterHealth.Fault handicap = member == null ? null : member.handicap();
+            Long roundTripMicros = diagnosis.majorityRoundTripMicros(node.id());
+            List<String> disconnected =
+                    diagnosis.disconnectedPeers(node.id()).stream()
+                            .map(peer -> String.valueOf(peer.value()))
+                            .toList();
+            List<String> problems = diagnosis.problems(node.id(), host);
             rows.add(
                     new @Nullable Object[] {
                         (long) node.id().value(),
@@ -110,9 +128,16 @@ final class NodeStatements {
                         host == null ? null : host.memoryBytes(),
                         host == null ? null : host.memoryBytesMax(),
                         host == null ? null : host.diskFreeBytes(),
-                        host == null ? null : host.release()
+                        host == null ? null : host.release(),
+                        vitals == null ? null : vitals.syncMicros() / 1000.0,
+                        vitals == null ? null : vitals.pauseMillis(),
+                        roundTripMicros == null ? null : roundTripMicros / 1000.0,
+                        disconnected.isEmpty() ? null : String.join(",", disconnected),
+                        handicap == null ? null : handicap.label(),
+                        problems.isEmpty() ? null : String.join("; ", problems)
                     });
         }
+        Cancellation.check();
         return new UtilityResult.Rows(rows, "SHOW");
     }
 

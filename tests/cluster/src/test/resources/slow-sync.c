@@ -1,0 +1,35 @@
+/* For LD_PRELOAD: delays fsync and fdatasync by the milliseconds in the file that SYNC_DELAY_FILE names.
+   A waiting call rereads the file, so a smaller number releases it. */
+#define _GNU_SOURCE
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+static long delay_millis(void) {
+    const char *path = getenv("SYNC_DELAY_FILE");
+    FILE *file = path ? fopen(path, "re") : NULL;
+    long millis = 0;
+    if (file) {
+        if (fscanf(file, "%ld", &millis) != 1) abort();
+        fclose(file);
+    }
+    return millis;
+}
+
+static long now_millis(void) {
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static int delayed(long call, int descriptor) {
+    long began = now_millis();
+    while (now_millis() - began < delay_millis()) usleep(10000);
+    return syscall(call, descriptor);
+}
+
+int fsync(int descriptor) { return delayed(SYS_fsync, descriptor); }
+
+int fdatasync(int descriptor) { return delayed(SYS_fdatasync, descriptor); }
