@@ -68,6 +68,7 @@ public enum ClusterFeature {
     COLOCATION(4, "co-location"),
     LEADER_ZONES(4, "a preferred zone"),
     HEALTH_REPORTS(4, "a report on disks and links"),
+    SCHEMA_RESTORES(4, "a record of a dropped schema or database"),
     ;
 
     private final int since;

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -138,16 +139,20 @@ public final class RestoreJob {
     ///
     /// @param at as for [#check]
     /// @param id a random number that names this restore
-    public void runPart(@Nullable Timestamp at, PartialRestore.Selection selection, long id)
+    public void runPart(
+            @Nullable Timestamp at,
+            PartialRestore.Selection selection,
+            PartialRestore.@Nullable Parts parts,
+            long id)
             throws IOException {
         long began = context.clock().nanos();
         BackupDirectory.Chain chain = chainAt(at);
         PartialRestore.Request request =
-                new PartialRestore.Request(id, chain.at(), selection, catalog(chain));
-        String part =
-                selection.table() == null
-                        ? "database " + selection.database()
-                        : "table " + selection.table();
+                new PartialRestore.Request(id, chain.at(), selection, catalog(chain), parts);
+        StringJoiner part =
+                new StringJoiner(", ").setEmptyValue("database " + selection.database());
+        request.schemas().forEach(schema -> part.add("schema " + schema));
+        request.tables().forEach(table -> part.add("table " + table));
         try (ClusterLink link = ClusterLink.open(context);
                 TaskRunner runner = new TaskRunner(context, location)) {
             long records =

@@ -69,6 +69,13 @@ final class BackupOptionsTest {
         assertThat(directory).isEmptyDirectory();
     }
 
+    @Test
+    void partsNeedTheirDatabaseAndOnlyOneCanBeRenamed() {
+        assertThat(error("restore DIR --schema s")).contains("need --database");
+        assertThat(error("restore DIR --database d --table a --table b --as c"))
+                .contains("--as takes a single");
+    }
+
     private String error(String command) {
         StringWriter err = new StringWriter();
         String[] arguments =

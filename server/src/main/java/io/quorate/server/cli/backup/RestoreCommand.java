@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         description =
-                "Restores a backup into an empty cluster of any size, or one database or table into a live one.",
+                "Restores a backup into an empty cluster of any size, or a database, schemas or tables into a live one.",
         mixinStandardHelpOptions = true)
 public final class RestoreCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
@@ -71,7 +71,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (check) {
             job.check(at);
         } else if (selection != null) {
-            job.runPart(at, selection, new SecureRandom().nextLong());
+            job.runPart(at, selection, part.parts(), new SecureRandom().nextLong());
         } else {
             job.run(at);
         }

@@ -348,7 +348,7 @@ public final class DdlStatements {
                 schemas.env(), meta, sessions, sequences, session, session.processId());
     }
 
-    private static void refuseInBlock(String command, DdlStatementSession session) {
+    public static void refuseInBlock(String command, DdlStatementSession session) {
         if (session.isInBlock()) {
             throw new QuorateException(
                     ErrorCode.ACTIVE_SQL_TRANSACTION,

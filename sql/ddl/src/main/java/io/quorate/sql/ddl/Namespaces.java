@@ -58,7 +58,7 @@ public final class Namespaces {
                         ? Check.present(statement.authorization(), "a name or a role")
                         : statement.name();
         String name = written.text();
-        refuseReserved(name);
+        DdlErrors.refuseReservedSchema(name);
         SchemaTransaction changes = session.changes();
         if (changes.known().hasNamespace(name)) {
             String message = "schema \"" + name + "\" already exists";
@@ -72,14 +72,6 @@ public final class Namespaces {
         return name;
     }
 
-    private static void refuseReserved(String name) {
-        if (name.startsWith("pg_")) {
-            throw new QuorateException(
-                            ErrorCode.RESERVED_NAME, "unacceptable schema name \"" + name + "\"")
-                    .withDetail("The prefix \"pg_\" is reserved for system schemas.");
-        }
-    }
-
     /// ALTER SCHEMA … RENAME TO.
     static void rename(String from, String to, DdlSession session) {
         SchemaTransaction changes = session.changes();
@@ -89,7 +81,7 @@ public final class Namespaces {
             DdlErrors.requireSchema(from, known, 0);
             throw DdlErrors.unsupported("renaming schema " + from, 0);
         }
-        refuseReserved(to);
+        DdlErrors.refuseReservedSchema(to);
         changes.takeOver(tablesIn(found, known));
         Schema locked = changes.known();
         DdlErrors.requireSchema(from, locked, 0);

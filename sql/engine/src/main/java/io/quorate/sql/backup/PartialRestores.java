@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Restores one database or table into a live cluster. The rows are written under new storage numbers, which no catalog
+/// Restores a database, schemas or tables into a live cluster. The rows are written under new storage numbers, which no catalog
 /// names, and one schema change then adds the objects. Until that commits nobody sees anything, and if it never does,
 /// garbage collection deletes the rows.
 final class PartialRestores implements PartialRestore {
@@ -55,6 +55,10 @@ final class PartialRestores implements PartialRestore {
     @Override
     public Plan begin(Request request) {
         ClusterFeature.DESTROYED_STORAGE.require(env, "a restore into a live cluster");
+        if (request.parts() != null) {
+            ClusterFeature.SCHEMA_RESTORES.require(
+                    env, "a restore of a schema or of several tables");
+        }
         SelectedPart part = new SelectedPart(request, store, env.clusterVersion());
         restores.awaitClock(request.at());
         PartialRestoreState state =

@@ -6,7 +6,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -14,15 +14,15 @@ import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.restore.DatabaseRestore;
+import io.quorate.sql.ddl.restore.ObjectRestore;
+import io.quorate.sql.ddl.restore.RestoreSet;
 import io.quorate.sql.ddl.restore.RestoreSource;
-import io.quorate.sql.ddl.restore.TableRestore;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.internal.PartialRestore;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.ClusterMeta;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The database or table that a partial restore asks for, found in the backup's catalog.
+/// The database, schemas or tables that a partial restore asks for, found in the backup's catalog.
 final class SelectedPart {
     private static final int NAME_BYTES_MAX = 63;
 
@@ -39,7 +39,7 @@ final class SelectedPart {
     private final RestoreSource source;
 
     /// Null for a database.
-    private final TableRestore.@Nullable Root root;
+    private final @Nullable RestoreSet set;
 
     /// In order of oid.
     private final List<TableDescriptor> tables;
@@ -60,11 +60,11 @@ final class SelectedPart {
         }
         Schema schema = catalog.schema(database.oid());
         source = new RestoreSource(schema, null, rows::get);
-        String table = selection.table();
-        root = table == null ? null : rootOf(table, selection.newName(), schema);
-        tables =
-                (root == null ? schema.tables() : Hierarchy.tree(root.table(), schema))
-                        .stream().sorted(Comparator.comparingLong(TableDescriptor::oid)).toList();
+        set =
+                request.tables().isEmpty() && request.schemas().isEmpty()
+                        ? null
+                        : setOf(request, schema);
+        tables = set == null ? List.copyOf(schema.tables()) : set.tables();
     }
 
     int tableCount() {
@@ -73,7 +73,7 @@ final class SelectedPart {
 
     /// The database whose session makes the change. Any will do for a new database.
     long sessionDatabase(Catalog live) {
-        return root == null
+        return set == null
                 ? live.databases().iterator().next().oid()
                 : live.requireDatabase(
                                 Objects.requireNonNullElse(
@@ -101,12 +101,12 @@ final class SelectedPart {
         for (int i = 0; i < tables.size(); i++) {
             storages.put(tables.get(i).oid(), firstStorage + i);
         }
-        TableRestore.Rows rows =
+        ObjectRestore.Rows rows =
                 (old, restored) ->
                         RestoreSource.movedTo(
                                 restored, Check.present(storages.get(old.oid()), "it is selected"));
-        if (root != null) {
-            new TableRestore(source, meta, session).add(root, _ -> true).run(false, rows);
+        if (set != null) {
+            new ObjectRestore(source, set, meta, session).run(false, rows);
             return;
         }
         String name = Objects.requireNonNullElse(selection.newName(), selection.database());
@@ -117,11 +117,40 @@ final class SelectedPart {
                     ErrorCode.INVALID_NAME,
                     "a database's name has 1 to " + NAME_BYTES_MAX + " bytes");
         }
-        new DatabaseRestore(source, meta, session).run(name, rows);
+        new DatabaseRestore(source, meta, session).run(name, false, rows);
     }
 
-    private static TableRestore.Root rootOf(
-            String written, @Nullable String newName, Schema schema) {
+    private static RestoreSet setOf(PartialRestore.Request request, Schema schema) {
+        String newName = request.selection().newName();
+        if (newName != null && request.tables().size() + request.schemas().size() > 1) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE, "a new name takes a single table or schema");
+        }
+        RestoreSet set = new RestoreSet(schema);
+        request.tables().forEach(table -> set.addTable(rootOf(table, newName, schema), _ -> true));
+        for (String written : request.schemas()) {
+            NamespaceDescriptor found = schema.namespace(parseSchema(written));
+            if (found == null) {
+                throw new QuorateException(
+                                ErrorCode.INVALID_SCHEMA_NAME,
+                                "the backup has no schema " + written + " at that time")
+                        .withHint("If it was dropped, choose an earlier --time.");
+            }
+            set.addSchema(found, newName == null ? null : parseSchema(newName), _ -> true);
+        }
+        return set;
+    }
+
+    private static String parseSchema(String written) {
+        QualifiedName name = Parser.parseName(written);
+        if (name.parts().size() > 1) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_NAME, "the name of a schema cannot be qualified: " + written);
+        }
+        return name.last();
+    }
+
+    private static RestoreSet.Root rootOf(String written, @Nullable String newName, Schema schema) {
         QualifiedName name = parse(written);
         Relation found =
                 schema.find(ObjectNames.schemaOf(name), name.last(), List.of(Schema.PUBLIC));
@@ -136,10 +165,7 @@ final class SelectedPart {
             throw new QuorateException(
                     ErrorCode.WRONG_OBJECT_TYPE, written + " is not a table with rows of its own");
         }
-        QualifiedName renamed = newName == null ? null : parse(newName);
-        return renamed == null
-                ? new TableRestore.Root(table, null, table.name())
-                : new TableRestore.Root(table, ObjectNames.schemaOf(renamed), renamed.last());
+        return RestoreSet.Root.of(table, newName == null ? null : parse(newName));
     }
 
     private static QualifiedName parse(String written) {

@@ -13,11 +13,13 @@ import io.quorate.sql.parse.ast.UtilityStatement.CopyEnd;
 import io.quorate.sql.parse.ast.UtilityStatement.CopySource;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
 import io.quorate.sql.parse.ast.UtilityStatement.VacuumTarget;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.parse.cursor.Tokens;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /// COPY, EXPLAIN, prepared statements, cursors and upkeep. Each method reads a whole statement from
 /// its first word on.
@@ -247,24 +249,37 @@ final class UtilityStatements {
 
     Statement flashback() {
         int position = tokens.next().position();
-        tokens.expect("table");
-        List<QualifiedName> tables = grammar.names.qualifiedList();
+        String noun = tokens.expectAny("table", "schema", "database");
+        ObjectKind kind = ObjectKind.valueOf(noun.toUpperCase(Locale.ROOT));
+        List<QualifiedName> names = new ArrayList<>();
+        do {
+            names.add(flashbackName(kind));
+        } while (kind != ObjectKind.DATABASE && tokens.accept(","));
         UtilityStatement.Flashback.Point point = UtilityStatement.Flashback.Point.SYSTEM_TIME;
         SystemTime time = null;
-        if (tokens.accept("to")) {
+        if (kind == ObjectKind.TABLE && tokens.accept("to", "before", "truncate")) {
+            point = UtilityStatement.Flashback.Point.BEFORE_TRUNCATE;
+        } else if (tokens.accept("to")) {
             tokens.expect("before");
-            point =
-                    tokens.expectAny("drop", "truncate").equals("drop")
-                            ? UtilityStatement.Flashback.Point.BEFORE_DROP
-                            : UtilityStatement.Flashback.Point.BEFORE_TRUNCATE;
+            tokens.expect("drop");
+            point = UtilityStatement.Flashback.Point.BEFORE_DROP;
         } else {
             time = grammar.systemTimes.clause();
         }
-        QualifiedName newName = tokens.accept("rename", "to") ? grammar.names.qualified() : null;
-        if (newName != null && tables.size() > 1) {
-            throw Tokens.refusal("RENAME TO takes a single table", newName.position());
+        QualifiedName newName = tokens.accept("rename", "to") ? flashbackName(kind) : null;
+        if (newName != null && names.size() > 1) {
+            throw Tokens.refusal("RENAME TO takes a single " + noun, newName.position());
         }
-        return new UtilityStatement.Flashback(tables, point, time, newName, position);
+        return new UtilityStatement.Flashback(kind, names, point, time, newName, position);
+    }
+
+    private QualifiedName flashbackName(ObjectKind kind) {
+        QualifiedName name = grammar.names.qualified();
+        if (kind != ObjectKind.TABLE && name.parts().size() > 1) {
+            throw Tokens.refusal(
+                    "the name of a schema or database cannot be qualified", name.position());
+        }
+        return name;
     }
 
     Statement reindex() {

@@ -37,6 +37,10 @@ final class KindExample {
         return kind.storage() == CatalogKind.Storage.CLUSTER;
     }
 
+    boolean isInSchema() {
+        return reference.contains("$schema") || kind == CatalogKind.EXTENSION;
+    }
+
     boolean isDumped() {
         return !isShared() && !creation.contains("-- unknown to pg_dump");
     }

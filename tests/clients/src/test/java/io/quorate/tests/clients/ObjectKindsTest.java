@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Creates an object of every [CatalogKind] and alters it at random. Each must look the same after a restart, in the copy of a
-/// template, in a restored database, and in a loaded dump. `-Pfull` also restores the whole cluster.
+/// template, in a restored database or schema, after a FLASHBACK, and in a loaded dump. `-Pfull` also restores the whole cluster.
 @Timeout(300)
 class ObjectKindsTest {
     /// The first database has key ranges of its own, so the objects begin there.
@@ -93,6 +93,7 @@ class ObjectKindsTest {
             }
             expectCopy(cluster, "restored", each -> !each.isShared());
             expectCopy(cluster, "copied", each -> !each.isShared());
+            undoDrops(cluster, backup);
             try (Connection connection = connect(cluster, "restored")) {
                 for (KindExample each : examples) {
                     if (!each.isShared()) {
@@ -116,6 +117,32 @@ class ObjectKindsTest {
                     "dumped");
             expectCopy(cluster, "dumped", KindExample::isDumped);
         }
+    }
+
+    private void undoDrops(QuorateCluster cluster, String backup) throws SQLException {
+        try (Connection connection = connect(cluster, SOURCE)) {
+            Rows.execute(
+                    connection,
+                    "DROP DATABASE copied",
+                    "FLASHBACK DATABASE copied TO BEFORE DROP",
+                    "CREATE DATABASE parts",
+                    "DROP SCHEMA public, other CASCADE",
+                    "FLASHBACK SCHEMA public, other TO BEFORE DROP");
+            for (KindExample each :
+                    expected.keySet().stream().filter(KindExample::isInSchema).toList()) {
+                assertThat(each.describe(connection)).isEqualTo(expected.get(each));
+                assertThat(oids).contains(each.oid(connection));
+            }
+        }
+        quorate(
+                "restore",
+                backup,
+                "--url=" + cluster.jdbcUrl(),
+                "--database=" + SOURCE,
+                "--schema=public",
+                "--schema=other",
+                "--into=parts");
+        expectCopy(cluster, "parts", KindExample::isInSchema);
     }
 
     /// Every object gets each action once, and one action twice, in a random order.

@@ -70,5 +70,33 @@ public final class ShopSchema {
             "INSERT INTO shop.orders (customer, amount, note) VALUES (1, 5, 'a')"
                     + " RETURNING id > 60 AND ticket > 159 AND note = 'a!' AND state = 'new'";
 
+    /// Objects that no table of [#CREATE] needs.
+    public static final String OTHERS =
+            String.join(
+                    "; ",
+                    "SET ROLE keeper",
+                    "COMMENT ON SCHEMA shop IS 'the shop'",
+                    "CREATE TEXT SEARCH CONFIGURATION shop.words (COPY = english)",
+                    "COMMENT ON TEXT SEARCH CONFIGURATION shop.words IS 'stems'",
+                    "CREATE VIEW shop.paid AS SELECT amount, state, place FROM shop.orders WHERE state = 'paid'",
+                    "CREATE MATERIALIZED VIEW shop.counted AS SELECT count(*) AS n, 'shop.words'::regconfig AS words FROM shop.paid",
+                    "CREATE FUNCTION shop.total() RETURNS bigint SECURITY DEFINER RETURN (SELECT sum(shop.twice(amount)) FROM shop.paid)",
+                    "REVOKE ALL ON FUNCTION shop.total FROM PUBLIC",
+                    "CREATE SEQUENCE shop.loose",
+                    "SELECT setval('shop.loose', 500)",
+                    "ALTER DEFAULT PRIVILEGES IN SCHEMA shop GRANT SELECT ON TABLES TO clerk",
+                    "RESET ROLE");
+
     private ShopSchema() {}
+
+    /// A query for one value that describes [#OTHERS] in a schema, without naming it.
+    public static String describeOthers(String schema) {
+        return """
+        SELECT concat_ws(' ', shop.total(), n, to_tsvector(words, 'cats'), nextval('shop.loose') > 500, proowner::regrole, proacl,
+            cfgowner::regrole, obj_description(c.oid, 'pg_ts_config'), obj_description(cfgnamespace, 'pg_namespace'),
+            (SELECT defaclacl FROM pg_default_acl WHERE defaclnamespace = cfgnamespace))
+        FROM shop.counted, pg_proc p, pg_ts_config c WHERE p.oid = 'shop.total'::regproc AND c.oid = 'shop.words'::regconfig
+        """
+                .replace("shop.", schema + ".");
+    }
 }

@@ -63,7 +63,7 @@ class SourceTest {
                     "ColumnChanges",
                     "DefinitionUpgrade",
                     "Namespaces",
-                    "TableRestore",
+                    "ObjectRestore",
                     "PartitionKeys",
                     "ForeignKeys",
                     "PolicyChanges",

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The tables that schema changes have dropped, truncated, transformed or brought back. Each such change overwrites one
-/// key, so the log is that key's versions, and garbage collection trims it.
+/// The tables that schema changes have dropped, truncated, transformed or brought back, and the dropped schemas and
+/// databases. Each such change overwrites one key, so the log is that key's versions, and garbage collection trims it.
 public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
     static final ByteSlice KEY = ByteSlice.utf8("mi");
     private static final int FORM = 1;
@@ -39,7 +39,10 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
         /// The storage of the dropped table is in use again.
         REVIVED,
         /// A USING clause has computed new values for some columns.
-        TRANSFORMED
+        TRANSFORMED,
+        SCHEMA_DROPPED,
+        /// Its schemas and tables have no entries.
+        DATABASE_DROPPED
     }
 
     /// @param schema and `name` as they were before the change
@@ -47,7 +50,7 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
     public record Entry(
             Kind kind,
             long database,
-            long table,
+            long object,
             String schema,
             String name,
             List<Integer> columns) {
@@ -73,7 +76,7 @@ public record RemovalLog(NodeTransactions transactions, RegionClient regions) {
         for (Entry entry : entries) {
             out.putByte(entry.kind().ordinal());
             out.putVarLong(entry.database());
-            out.putVarLong(entry.table());
+            out.putVarLong(entry.object());
             out.putString(entry.schema());
             out.putString(entry.name());
             if (entry.kind() == Kind.TRANSFORMED) {

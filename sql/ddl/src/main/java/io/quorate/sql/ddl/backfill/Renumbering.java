@@ -20,6 +20,7 @@ public final class Renumbering implements IdMap {
     private final Map<Long, Long> newIds = new TreeMap<>();
 
     private final BoundIds boundSql;
+    private boolean changesIds;
 
     /// @param source the schema in which the old ids resolve
     /// @param objects those that are copied
@@ -27,7 +28,8 @@ public final class Renumbering implements IdMap {
     public Renumbering(Schema source, List<CatalogObject> objects, IntToLongFunction allocate) {
         boundSql = new BoundIds(source, this::id);
         objects.forEach(object -> object.renumbered(new Collector(newIds)));
-        if (!newIds.isEmpty()) {
+        changesIds = !newIds.isEmpty();
+        if (changesIds) {
             // In the same order, which is that of listings and messages.
             long next = allocate.applyAsLong(newIds.size());
             for (Map.Entry<Long, Long> entry : newIds.entrySet()) {
@@ -47,6 +49,7 @@ public final class Renumbering implements IdMap {
     /// Makes references to an object lead to one that exists already, instead of to a copy.
     public void redirect(long old, long existing) {
         newIds.put(old, existing);
+        changesIds |= old != existing;
     }
 
     /// Whether the id, or that of the row type whose array it is, occurs in the descriptors.
@@ -66,12 +69,12 @@ public final class Renumbering implements IdMap {
 
     @Override
     public String expression(String sql) {
-        return boundSql.replaceIn(sql, false);
+        return changesIds ? boundSql.replaceIn(sql, false) : sql;
     }
 
     @Override
     public String statement(String sql) {
-        return boundSql.replaceIn(sql, true);
+        return changesIds ? boundSql.replaceIn(sql, true) : sql;
     }
 
     /// Collects the ids outside bound SQL, and changes none.

@@ -25,7 +25,8 @@ import java.util.Objects;
 public record ObjectDescriptions(Schema schema, DdlSession session) {
     public String of(CatalogObject object) {
         return switch (object) {
-            case RoutineDescriptor routine -> session.described(routine);
+            case RoutineDescriptor routine ->
+                    "function " + RoutineTypes.signature(routine, schema, session.searchPath());
             case CollationDescriptor collation ->
                     "collation "
                             + CollationNames.quoted(

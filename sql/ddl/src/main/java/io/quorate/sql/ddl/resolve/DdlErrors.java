@@ -8,6 +8,14 @@ import io.quorate.sql.catalog.Schema;
 public final class DdlErrors {
     private DdlErrors() {}
 
+    public static void refuseReservedSchema(String name) {
+        if (name.startsWith("pg_")) {
+            throw new QuorateException(
+                            ErrorCode.RESERVED_NAME, "unacceptable schema name \"" + name + "\"")
+                    .withDetail("The prefix \"pg_\" is reserved for system schemas.");
+        }
+    }
+
     public static QuorateException unsupported(String clause, int position) {
         return new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED, clause + " is not supported yet")

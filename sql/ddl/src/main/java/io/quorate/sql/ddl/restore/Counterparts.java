@@ -62,7 +62,7 @@ record Counterparts(RestoreSource source, Schema live) {
                 .orElse(null);
     }
 
-    /// @param restored the oids of the tables that are being restored. No live routine takes their row types
+    /// @param restored the oids of the objects that are being restored. No live routine takes their types
     @Nullable RoutineDescriptor of(RoutineDescriptor routine, Set<Long> restored) {
         List<Long> inputs =
                 routine.inputTypes().stream().map(oid -> typeOid(oid, restored)).toList();

@@ -2,11 +2,9 @@ package io.quorate.sql.ddl.restore;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Publication;
-import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -22,11 +20,12 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/// Adds the database of a [RestoreSource] to the catalog, with all its objects under new ids.
+/// Adds the database of a [RestoreSource] to the catalog, with all its objects.
 public final class DatabaseRestore {
     private final RestoreSource source;
     private final ClusterMeta meta;
@@ -44,16 +43,18 @@ public final class DatabaseRestore {
         roles = new RestoredRoles(source, session);
     }
 
-    public void run(String name, TableRestore.Rows rows) {
+    /// @param keepsIds whether the database and its objects get their old oids again, which nothing live may have
+    public void run(String name, boolean keepsIds, ObjectRestore.Rows rows) {
+        roles.requireFormerOwner(Securable.of(past.database()));
         if (changes.catalog().database(name) != null) {
-            throw new QuorateException(
-                            ErrorCode.DUPLICATE_DATABASE,
-                            "database \"" + name + "\" already exists")
-                    .withHint("Rename it, or restore under another name.");
+            throw RestoredNames.taken(ErrorCode.DUPLICATE_DATABASE, "database", name);
         }
         DatabaseDescriptor old = past.database();
         SchemaObjects objects = withLiveRoles(past.catalog().objects(old.oid()));
-        Renumbering numbers = Renumbering.ofDatabase(past, objects, meta::allocateIds);
+        Renumbering numbers =
+                keepsIds
+                        ? new Renumbering(past, List.of(), meta::allocateIds)
+                        : Renumbering.ofDatabase(past, objects, meta::allocateIds);
 
         SchemaObjects copies = objects.renumbered(numbers);
         for (TableDescriptor table : objects.tables().values()) {
@@ -62,29 +63,43 @@ public final class DatabaseRestore {
             copies = copies.with(rows.place(table, copy));
         }
         rows.finish();
-        DatabaseDescriptor database = descriptor(name, numbers);
+        for (SequenceDescriptor sequence : objects.sequences().values()) {
+            SequenceDescriptor copy = sequence.renumbered(numbers);
+            if (keepsIds) {
+                // A node may still serve the old counter from memory.
+                copy =
+                        copy.withRestart(
+                                new SequenceDescriptor.Restart(session.newId(), copy.first()));
+                copies = copies.with(copy);
+            }
+            CounterStore.start(changes.transaction(), copy, source.positionOf(sequence));
+        }
+        // With its oid it keeps logging changes, since its replication slots may still exist.
+        DatabaseDescriptor database =
+                withLiveOwners(keepsIds ? old.withName(name) : copyOf(old, name, numbers));
         changes.put(database);
         SchemaObjects placed = copies;
         changes.changeIn(database.oid(), _ -> placed);
-        for (SequenceDescriptor sequence : objects.sequences().values()) {
-            CounterStore.start(
-                    changes.transaction(),
-                    Check.present(
-                            placed.sequences().get(numbers.id(sequence.oid())), "all are copied"),
-                    source.positionOf(sequence));
-        }
-        changes.put(roles.rightsOf(old.oid(), database.oid()));
+        changes.put(
+                roles.warnIfAccessChanged(Stream.concat(Stream.of(old), past.all().stream()))
+                        ? new RightsDescriptor(database.oid(), session.principal().oid(), List.of())
+                        : roles.rightsOf(old.oid(), database.oid()));
         String comment =
                 past.comments().get(new CommentTarget(CommentTarget.DATABASE, old.oid(), 0));
         if (comment != null) {
             changes.comment(new CommentTarget(CommentTarget.DATABASE, database.oid(), 0), comment);
         }
-        past.roles().forEach(role -> putDefaults(role, database, numbers));
-        StoredOids.translateDatabase(
-                database.oid(),
-                numbers,
-                oid -> past.role(oid) == null ? null : roles.find(oid),
-                session);
+        Map<Long, Long> schemas = new HashMap<>(Map.of(0L, 0L));
+        past.namespaces().forEach(each -> schemas.put(each.oid(), numbers.id(each.oid())));
+        roles.putDefaultRights(database.oid(), schemas);
+        roles.putSettings(database.oid());
+        if (!keepsIds) {
+            StoredOids.translateDatabase(
+                    database.oid(),
+                    numbers,
+                    oid -> past.role(oid) == null ? null : roles.find(oid),
+                    session);
+        }
     }
 
     private SchemaObjects withLiveRoles(SchemaObjects old) {
@@ -119,14 +134,15 @@ public final class DatabaseRestore {
         return table.withInheritance(rest);
     }
 
-    private DatabaseDescriptor descriptor(String name, Renumbering numbers) {
-        DatabaseDescriptor old = past.database();
-        DatabaseDescriptor database =
-                old.renumbered(numbers)
-                        .copyAs(session.newId(), name)
-                        .withOptions(
-                                old.connectionLimit(), old.allowsConnections(), old.isTemplate())
-                        .withSettings(old.settings());
+    private DatabaseDescriptor copyOf(DatabaseDescriptor old, String name, Renumbering numbers) {
+        return old.renumbered(numbers)
+                .copyAs(session.newId(), name)
+                .withOptions(old.connectionLimit(), old.allowsConnections(), old.isTemplate())
+                .withSettings(old.settings());
+    }
+
+    private DatabaseDescriptor withLiveOwners(DatabaseDescriptor old) {
+        DatabaseDescriptor database = old;
         for (TextSearchDescriptor configuration : database.searchConfigurations()) {
             database =
                     database.with(
@@ -137,28 +153,5 @@ public final class DatabaseRestore {
             database = database.with(publication.withOwner(owner));
         }
         return database;
-    }
-
-    /// The settings and default privileges that a role had in the database.
-    private void putDefaults(RoleDescriptor old, DatabaseDescriptor database, Renumbering numbers) {
-        Map<String, String> settings = old.settingsIn(past.databaseOid());
-        List<RoleDescriptor.DefaultRights> defaults =
-                old.defaultRights().stream().filter(each -> each.appliesIn(past)).toList();
-        Long oid = roles.find(old.oid());
-        RoleDescriptor role = oid == null ? null : RoleDirectory.find(changes.known(), oid);
-        if (role == null || (settings.isEmpty() && defaults.isEmpty())) {
-            return;
-        }
-        List<RoleDescriptor.DefaultRights> all = new ArrayList<>(role.defaultRights());
-        for (RoleDescriptor.DefaultRights each : defaults) {
-            all.add(
-                    new RoleDescriptor.DefaultRights(
-                            session.newId(),
-                            database.oid(),
-                            numbers.id(each.namespace()),
-                            each.kind(),
-                            roles.grants(each.grants())));
-        }
-        changes.put(role.withSettings(database.oid(), settings).withDefaultRights(all));
     }
 }

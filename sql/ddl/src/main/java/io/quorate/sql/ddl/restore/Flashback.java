@@ -6,36 +6,31 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Hierarchy;
+import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.dependency.DependencyGraph;
-import io.quorate.sql.catalog.dependency.Derived;
 import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.store.RemovalLog;
-import io.quorate.sql.ddl.backfill.KeyCopies;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
-import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.exec.load.KeySink;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// FLASHBACK TABLE. A dropped table gets its old descriptor back, which names its old storage again, so no row is read or
-/// written. Every other form copies the rows of its time into new storage.
+/// FLASHBACK TABLE, SCHEMA and DATABASE. TO BEFORE DROP is an [Undrop]. Every other form copies the rows of its time into
+/// new storage.
 public final class Flashback {
     private final History history;
     private final DdlSession session;
@@ -51,111 +46,76 @@ public final class Flashback {
     ///
     /// @param at the timestamp of AS OF SYSTEM TIME; null for the other forms
     public String run(UtilityStatement.Flashback statement, @Nullable Timestamp at) {
-        ClusterFeature.DESTROYED_STORAGE.require(history.schemas().env(), "FLASHBACK TABLE");
+        ObjectKind kind = statement.kind();
+        String tag = "FLASHBACK " + kind.sql();
+        ClusterFeature feature =
+                kind == ObjectKind.TABLE
+                        ? ClusterFeature.DESTROYED_STORAGE
+                        : ClusterFeature.SCHEMA_RESTORES;
+        feature.require(history.schemas().env(), tag);
         CrossDatabaseNames.refuseIn(statement, changes.known());
-        for (QualifiedName name : statement.tables()) {
+        List<QualifiedName> names = statement.names();
+        for (QualifiedName name : names) {
             String schema = ObjectNames.schemaOf(name);
             if (schema != null) {
                 session.principal().requireOnSchema(RightsDescriptor.Right.USAGE, schema);
             }
         }
-        List<QualifiedName> names = statement.tables();
         switch (statement.point()) {
-            case BEFORE_DROP -> beforeDrop(names, statement.newName());
+            case BEFORE_DROP -> new Undrop(statement, history, session).run();
             case BEFORE_TRUNCATE -> beforeTruncate(names, statement.newName());
-            case SYSTEM_TIME ->
-                    asOf(Check.present(at, "it has a time"), names, statement.newName());
+            case SYSTEM_TIME -> {
+                Timestamp time = Check.present(at, "it has a time");
+                if (kind == ObjectKind.TABLE) {
+                    asOf(time, names, statement.newName());
+                } else {
+                    copyWhole(time, statement);
+                }
+            }
         }
-        return "FLASHBACK TABLE";
+        return tag;
     }
 
-    private void beforeDrop(List<QualifiedName> names, @Nullable QualifiedName newName) {
-        Schema live = changes.known();
-        // The log then shows every earlier flashback, so no two take the same storage.
-        changes.lockExclusively("dropped tables of database " + live.databaseOid());
-        // The last first: a table is dropped after those that refer to it.
-        Map<Timestamp, List<History.Drop>> byCommit = new TreeMap<>(Comparator.reverseOrder());
+    /// Copies schemas or a database. They may hold tables that were dropped since, which only a superuser may copy.
+    private void copyWhole(Timestamp at, UtilityStatement.Flashback statement) {
+        if (!session.principal().isSuperuser()) {
+            throw Principal.refusal("must be superuser to copy a schema or database of the past")
+                    .withHint("The owner of a dropped one may use TO BEFORE DROP.");
+        }
+        try (History.Snapshot past = history.open(at, changes.known().databaseOid())) {
+            if (statement.kind() == ObjectKind.DATABASE) {
+                copyDatabase(statement.names().getFirst(), statement.newName(), past);
+            } else {
+                copySchemas(statement.names(), statement.newName(), past);
+            }
+        }
+    }
+
+    private void copyDatabase(
+            QualifiedName name, @Nullable QualifiedName newName, History.Snapshot past) {
+        DatabaseDescriptor old = past.schema().catalog().database(name.last());
+        if (old == null) {
+            throw didNotExist(ErrorCode.INVALID_CATALOG_NAME, "database", name);
+        }
+        new DatabaseRestore(past.sourceOf(old.oid()), history.meta(), session)
+                .run(
+                        Objects.requireNonNullElse(newName, name).last(),
+                        false,
+                        FlashbackRows.copied(past, session));
+    }
+
+    private void copySchemas(
+            List<QualifiedName> names, @Nullable QualifiedName newName, History.Snapshot past) {
+        RestoreSet set = new RestoreSet(past.schema());
         for (QualifiedName name : names) {
-            String schema = ObjectNames.schemaOf(name);
-            History.Drop drop =
-                    history.lastDrop(
-                            schema == null ? session.lastingPath() : List.of(schema),
-                            name.last(),
-                            live);
-            if (drop == null) {
-                throw notInHistory(ErrorCode.UNDEFINED_TABLE, name, "DROP");
+            NamespaceDescriptor old = past.schema().namespace(name.last());
+            if (old == null) {
+                throw didNotExist(ErrorCode.INVALID_SCHEMA_NAME, "schema", name);
             }
-            byCommit.computeIfAbsent(drop.commit().at(), _ -> new ArrayList<>()).add(drop);
+            set.addSchema(old, Objects.requireNonNullElse(newName, name).last(), _ -> true);
         }
-        byCommit.values().forEach(drops -> revive(drops, newName));
-    }
-
-    /// @param drops of one transaction
-    private void revive(List<History.Drop> drops, @Nullable QualifiedName newName) {
-        History.Drop first = drops.getFirst();
-        Timestamp droppedAt = first.commit().at();
-        requireSnapshotAfter(droppedAt);
-        long database = changes.known().databaseOid();
-        try (History.Snapshot past = history.open(first.commit().before(), database)) {
-            TableRestore restore = new TableRestore(past.source(), history.meta(), session);
-            for (History.Drop drop : drops) {
-                TableDescriptor table =
-                        Check.present(past.schema().table(drop.table()), "it was dropped");
-                restore.add(rootOf(table, newName), first.tables()::contains);
-            }
-            boolean isKept = history.keepsStorageDroppedAt(droppedAt);
-            List<TableDescriptor> revived = new ArrayList<>();
-            Copies copies = new Copies(past.reader());
-            restore.run(
-                    true,
-                    new TableRestore.Rows() {
-                        @Override
-                        public TableDescriptor place(
-                                TableDescriptor old, TableDescriptor restored) {
-                            revived.add(old);
-                            if (!isKept || !first.untouched().contains(old.oid())) {
-                                return copies.place(old, restored);
-                            }
-                            changes.storageChanges().revive(database, restored, droppedAt);
-                            return restored;
-                        }
-
-                        @Override
-                        public void finish() {
-                            copies.finish();
-                        }
-                    });
-            revived.forEach(table -> warnOfLostDependents(table, past.schema()));
-        }
-    }
-
-    /// The transaction goes on to read the table's storage, so it must see the last writes there.
-    private void requireSnapshotAfter(Timestamp dropped) {
-        InternalTransaction transaction = changes.transaction();
-        if (!changes.keepsSnapshot()) {
-            transaction.beginStatement();
-        } else if (transaction.readTimestamp().isBefore(dropped)) {
-            throw SchemaPin.schemaChanged();
-        }
-    }
-
-    /// What DROP … CASCADE took with the table.
-    private void warnOfLostDependents(TableDescriptor table, Schema past) {
-        Schema live = changes.known();
-        for (Derived view : new DependencyGraph(past).readersOf(table.oid())) {
-            if (live.relation(view.oid()) == null) {
-                session.warn("01000", session.described(view.relation()) + " is not restored");
-            }
-        }
-        for (Schema.Reference reference : Hierarchy.ownReferencesTo(table, past)) {
-            if (live.table(reference.table().oid()) != null
-                    && live.tableWithPart(reference.key().oid()) == null) {
-                session.warn(
-                        "01000",
-                        "foreign key \"%s\" of table \"%s\" is not restored"
-                                .formatted(reference.key().name(), reference.table().name()));
-            }
-        }
+        new ObjectRestore(past.source(), set, history.meta(), session)
+                .run(false, FlashbackRows.copied(past, session));
     }
 
     private void beforeTruncate(List<QualifiedName> names, @Nullable QualifiedName newName) {
@@ -173,7 +133,11 @@ public final class Flashback {
             }
             RemovalLog.Commit commit = history.lastTruncate(table.oid());
             if (commit == null) {
-                throw notInHistory(ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE, name, "TRUNCATE");
+                throw History.nothingToUndo(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "TRUNCATE",
+                        ObjectKind.TABLE,
+                        name);
             }
             if (newName == null) {
                 rewind.add(table, commit.before(), History.truncatedBy(commit)::contains);
@@ -183,7 +147,7 @@ public final class Flashback {
                     history.open(commit.before(), changes.known().databaseOid())) {
                 TableDescriptor old =
                         Check.present(past.schema().table(table.oid()), "it was truncated");
-                copy(List.of(rootOf(old, newName)), past);
+                copy(List.of(RestoreSet.Root.of(old, newName)), past);
             }
         }
         rewind.run();
@@ -192,7 +156,7 @@ public final class Flashback {
     private void asOf(Timestamp at, List<QualifiedName> names, @Nullable QualifiedName newName) {
         try (History.Snapshot past = history.open(at, changes.known().databaseOid())) {
             RowRewind rewind = new RowRewind(history, session);
-            List<TableRestore.Root> copied = new ArrayList<>();
+            List<RestoreSet.Root> copied = new ArrayList<>();
             for (QualifiedName name : names) {
                 TableDescriptor now = newName == null ? liveTable(name) : null;
                 if (now != null) {
@@ -205,7 +169,7 @@ public final class Flashback {
                     throw undefined(name)
                             .withDetail("It is now called \"" + session.shown(renamed) + "\".");
                 }
-                copied.add(rootOf(old, newName));
+                copied.add(RestoreSet.Root.of(old, newName));
             }
             rewind.run();
             if (!copied.isEmpty()) {
@@ -215,9 +179,9 @@ public final class Flashback {
     }
 
     /// As for any read of the past, the role needs its rights both then and now.
-    private void copy(List<TableRestore.Root> roots, History.Snapshot past) {
-        TableRestore restore = new TableRestore(past.source(), history.meta(), session);
-        for (TableRestore.Root root : roots) {
+    private void copy(List<RestoreSet.Root> roots, History.Snapshot past) {
+        RestoreSet set = new RestoreSet(past.schema());
+        for (RestoreSet.Root root : roots) {
             for (TableDescriptor old : Hierarchy.tree(root.table(), past.schema())) {
                 TableDescriptor now = changes.known().table(old.oid());
                 if (now != null) {
@@ -227,9 +191,10 @@ public final class Flashback {
                             .withHint("Its last owner may use TO BEFORE DROP.");
                 }
             }
-            restore.add(root, _ -> true);
+            set.addTable(root, _ -> true);
         }
-        restore.run(false, new Copies(past.reader()));
+        new ObjectRestore(past.source(), set, history.meta(), session)
+                .run(false, FlashbackRows.copied(past, session));
     }
 
     private @Nullable TableDescriptor liveTable(QualifiedName name) {
@@ -248,12 +213,7 @@ public final class Flashback {
             found = past.table(now.oid());
         }
         if (found == null) {
-            throw new QuorateException(
-                            ErrorCode.UNDEFINED_TABLE,
-                            "relation \""
-                                    + String.join(".", name.parts())
-                                    + "\" did not exist at that time")
-                    .withPosition(name.position());
+            throw didNotExist(ErrorCode.UNDEFINED_TABLE, "relation", name);
         }
         if (!(found instanceof TableDescriptor table)) {
             throw new QuorateException(
@@ -263,11 +223,12 @@ public final class Flashback {
         return table;
     }
 
-    private static TableRestore.Root rootOf(
-            TableDescriptor table, @Nullable QualifiedName newName) {
-        return newName == null
-                ? new TableRestore.Root(table, null, table.name())
-                : new TableRestore.Root(table, ObjectNames.schemaOf(newName), newName.last());
+    private static QuorateException didNotExist(ErrorCode code, String noun, QualifiedName name) {
+        return new QuorateException(
+                        code,
+                        "%s \"%s\" did not exist at that time"
+                                .formatted(noun, String.join(".", name.parts())))
+                .withPosition(name.position());
     }
 
     private static QuorateException undefined(QualifiedName name) {
@@ -275,38 +236,5 @@ public final class Flashback {
                         ErrorCode.UNDEFINED_TABLE,
                         "relation \"" + String.join(".", name.parts()) + "\" does not exist")
                 .withPosition(name.position());
-    }
-
-    private static QuorateException notInHistory(
-            ErrorCode code, QualifiedName name, String command) {
-        return new QuorateException(
-                        code,
-                        "the history has no %s of table \"%s\" to undo"
-                                .formatted(command, String.join(".", name.parts())))
-                .withHint(
-                        "It reaches back for history_retention. For an earlier state, use quorate restore --table.")
-                .withPosition(name.position());
-    }
-
-    /// Copies the keys of a past snapshot into new storage.
-    private final class Copies implements TableRestore.Rows {
-        private final InternalTransaction reader;
-        private final KeySink sink = changes.newSink(session.workspace());
-
-        Copies(InternalTransaction reader) {
-            this.reader = reader;
-        }
-
-        @Override
-        public TableDescriptor place(TableDescriptor old, TableDescriptor restored) {
-            TableDescriptor moved = RestoreSource.movedTo(restored, changes.newId());
-            KeyCopies.copy(reader, old, moved, sink);
-            return moved;
-        }
-
-        @Override
-        public void finish() {
-            sink.finish();
-        }
     }
 }

@@ -1,13 +1,16 @@
 package io.quorate.sql.ddl.restore;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
-import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.store.DestroyedStorage;
 import io.quorate.sql.catalog.store.RemovalLog;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
@@ -19,8 +22,10 @@ import io.quorate.txn.internal.NodeTransactions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +42,12 @@ public record History(
     record Snapshot(History history, InternalTransaction reader, Schema schema)
             implements AutoCloseable {
         RestoreSource source() {
-            return new RestoreSource(schema, history, reader::get);
+            return sourceOf(schema.databaseOid());
+        }
+
+        /// Any database at the same timestamp.
+        RestoreSource sourceOf(long database) {
+            return new RestoreSource(schema.catalog().schema(database), history, reader::get);
         }
 
         @Override
@@ -49,7 +59,7 @@ public record History(
     /// @param commit the transaction that dropped it
     /// @param tables those of that transaction that were not brought back and dropped again since
     /// @param untouched those of `tables` whose storage still holds exactly their last rows
-    record Drop(long table, RemovalLog.Commit commit, Set<Long> tables, Set<Long> untouched) {}
+    record Drop(long object, RemovalLog.Commit commit, Set<Long> tables, Set<Long> untouched) {}
 
     Snapshot open(Timestamp at, long database) {
         InternalTransaction reader = transactions.beginAt(READER, at);
@@ -69,9 +79,10 @@ public record History(
         }
     }
 
-    /// The last drop of a table of that name that has not come back; null if none is known.
-    @Nullable Drop lastDrop(List<String> namespaces, String name, Schema live) {
-        Catalog committed = schemas.reload();
+    /// The last matching drop of an object that has not come back; null if none is known. Tables and schemas are those of
+    /// the database of `live`.
+    @Nullable Drop lastDrop(Predicate<RemovalLog.Entry> matches, Schema live) {
+        Schema committed = schemas.reload().schema(live.databaseOid());
         Set<Long> droppedLater = new HashSet<>();
         Set<Long> revived = new HashSet<>();
         return log().find(
@@ -81,21 +92,21 @@ public record History(
                             Set<Long> tables = new HashSet<>();
                             Set<Long> untouched = new HashSet<>();
                             for (RemovalLog.Entry entry : commit.entries()) {
+                                long oid = entry.object();
                                 if (entry.kind() == RemovalLog.Kind.REVIVED) {
-                                    revived.add(entry.table());
-                                } else if (entry.isDrop()
-                                        && entry.database() == live.databaseOid()
-                                        && droppedLater.add(entry.table())
-                                        && live.relation(entry.table()) == null
-                                        && committed.table(entry.table()) == null) {
-                                    tables.add(entry.table());
-                                    if (entry.kind() == RemovalLog.Kind.DROPPED
-                                            && !revived.contains(entry.table())) {
-                                        untouched.add(entry.table());
+                                    revived.add(oid);
+                                } else if (isGone(entry, live)
+                                        && isGone(entry, committed)
+                                        && droppedLater.add(oid)) {
+                                    if (entry.isDrop()) {
+                                        tables.add(oid);
                                     }
-                                    if (entry.name().equals(name)
-                                            && namespaces.contains(entry.schema())) {
-                                        found = entry.table();
+                                    if (entry.kind() == RemovalLog.Kind.DROPPED
+                                            && !revived.contains(oid)) {
+                                        untouched.add(oid);
+                                    }
+                                    if (matches.test(entry)) {
+                                        found = oid;
                                     }
                                 }
                             }
@@ -103,6 +114,17 @@ public record History(
                                     ? null
                                     : new Drop(found, commit, tables, untouched);
                         });
+    }
+
+    /// Whether the entry is the drop of an object that the schema still lacks.
+    private static boolean isGone(RemovalLog.Entry entry, Schema schema) {
+        return switch (entry.kind()) {
+            case DROPPED, DROPPED_AFTER_WRITES, SCHEMA_DROPPED ->
+                    entry.database() == schema.databaseOid()
+                            && schema.holderOf(entry.object()) == null;
+            case DATABASE_DROPPED -> schema.catalog().database(entry.object()) == null;
+            case TRUNCATED, REVIVED, TRANSFORMED -> false;
+        };
     }
 
     /// The last transaction that truncated the table; null if none is known.
@@ -124,13 +146,13 @@ public record History(
                             entries.addAll(commit.entries());
                             return null;
                         });
-        return entries.stream().collect(Collectors.groupingBy(RemovalLog.Entry::table));
+        return entries.stream().collect(Collectors.groupingBy(RemovalLog.Entry::object));
     }
 
     static Set<Long> truncatedBy(RemovalLog.Commit commit) {
         return commit.entries().stream()
                 .filter(entry -> entry.kind() == RemovalLog.Kind.TRUNCATED)
-                .map(RemovalLog.Entry::table)
+                .map(RemovalLog.Entry::object)
                 .collect(Collectors.toSet());
     }
 
@@ -152,6 +174,19 @@ public record History(
         } finally {
             reader.rollback();
         }
+    }
+
+    static QuorateException nothingToUndo(
+            ErrorCode code, String command, ObjectKind kind, QualifiedName name) {
+        String noun = kind.sql().toLowerCase(Locale.ROOT);
+        return new QuorateException(
+                        code,
+                        "the history has no %s of %s \"%s\" to undo"
+                                .formatted(command, noun, String.join(".", name.parts())))
+                .withHint(
+                        "It reaches back for history_retention. For an earlier state, use quorate restore --%s."
+                                .formatted(noun))
+                .withPosition(name.position());
     }
 
     private RemovalLog log() {

@@ -4,13 +4,14 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CatalogKind;
 import io.quorate.sql.catalog.CatalogObject;
 import io.quorate.sql.catalog.CollationDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -36,7 +37,10 @@ import io.quorate.sql.ddl.schema.EmbeddedTypes;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.build.Trees;
+import io.quorate.sql.textsearch.Dictionary;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -47,9 +51,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the definitions of restored tables refer to, foreign keys and roles aside. An object that the live database has is
-/// used as it is, if it still fits. Missing types, routines, collations and sequences are restored too. Anything else that is
-/// missing fails the restore.
+/// What the definitions of restored objects refer to, foreign keys and roles aside. An object that the live database has is
+/// used as it is, if it still fits. A missing table or extension fails the restore. Other missing objects are restored too.
 final class Prerequisites {
     /// Lower oids are those of built-in objects.
     private static final long USER_OIDS = 16_384;
@@ -60,7 +63,7 @@ final class Prerequisites {
     private final Counterparts counterparts;
     private final DdlSession session;
 
-    /// The oids of the tables and sequences that are restored anyway.
+    /// The oids of the objects that are restored anyway.
     private final Set<Long> restored;
 
     private final Deque<Need> open = new ArrayDeque<>();
@@ -74,30 +77,34 @@ final class Prerequisites {
     /// Pairs whose definitions are compared once all ids are known.
     private final Map<TypeDescriptor, TypeDescriptor> liveTypes = new LinkedHashMap<>();
 
-    private SchemaObjects missing = SchemaObjects.NONE;
+    private final List<CatalogObject> missing = new ArrayList<>();
 
     /// @param isRequired false for what only the old definition of a live type refers to
     private record Need(long oid, int column, boolean isRequired) {}
 
-    /// @param objects the tables and sequences to restore
-    Prerequisites(RestoreSource source, SchemaObjects objects, DdlSession session) {
+    /// @param objects those to restore
+    /// @param restored their oids, and those of the schemas to restore
+    Prerequisites(
+            RestoreSource source,
+            List<CatalogObject> objects,
+            Set<Long> restored,
+            DdlSession session) {
         this.source = source;
         this.session = session;
         past = source.schema();
         live = session.changes().known();
         counterparts = new Counterparts(source, live);
-        restored = new HashSet<>(objects.tables().keySet());
-        restored.addAll(objects.sequences().keySet());
-        objects.tables().values().forEach(table -> addNeedsOf(table, true));
+        this.restored = restored;
+        objects.forEach(object -> addNeedsOf(object, true));
         for (Need need = open.poll(); need != null; need = open.poll()) {
             Cancellation.step();
             resolve(need);
         }
     }
 
-    /// What has to be restored with the tables.
-    SchemaObjects missing() {
-        return missing;
+    /// What has to be restored with the objects, in order of oid.
+    List<CatalogObject> missing() {
+        return missing.stream().sorted(Comparator.comparingLong(CatalogObject::oid)).toList();
     }
 
     /// Makes references lead to the live objects, and throws if a live type might not take the old values.
@@ -112,6 +119,14 @@ final class Prerequisites {
     }
 
     private void addNeedsOf(CatalogObject object, boolean isRequired) {
+        if (object instanceof TextSearchDescriptor configuration
+                && configuration.uses(Dictionary.Unaccenting.OID)) {
+            requireExtension(AvailableExtension.UNACCENT.sqlName());
+        }
+        if (object.catalogKind().storage() == CatalogKind.Storage.EMBEDDED) {
+            // It refers to nothing else but its schema.
+            return;
+        }
         storedTypes.addAll(EmbeddedTypes.in(object));
         List<Target> targets =
                 object.references().stream()
@@ -176,9 +191,7 @@ final class Prerequisites {
             liveTypes.put(type, now);
             addNeedsOf(type, false);
         } else if (isRequired) {
-            settled.add(type.oid());
-            missing = missing.with(type);
-            addNeedsOf(type, true);
+            restore(type);
         }
     }
 
@@ -192,10 +205,8 @@ final class Prerequisites {
             }
             use(routine.oid(), now.oid());
         } else if (isRequired) {
-            settled.add(routine.oid());
             RoutineDescriptor bound = StandardBodies.upgraded(routine, past, session);
-            missing = missing.with(bound);
-            addNeedsOf(bound, true);
+            restore(bound);
             if (bound.body() instanceof RoutineDescriptor.Standard body && !body.isBound()) {
                 refuseCapture(body);
             }
@@ -236,8 +247,7 @@ final class Prerequisites {
             }
             use(collation.oid(), now.oid());
         } else if (isRequired) {
-            settled.add(collation.oid());
-            missing = missing.with(collation);
+            restore(collation);
         }
     }
 
@@ -246,8 +256,7 @@ final class Prerequisites {
         if (now != null) {
             use(sequence.oid(), now.oid());
         } else if (isRequired) {
-            settled.add(sequence.oid());
-            missing = missing.with(sequence.withOwner(0, 0));
+            restore(sequence.withOwner(0, 0));
         }
     }
 
@@ -262,16 +271,18 @@ final class Prerequisites {
         if (now != null) {
             use(object.oid(), now.oid());
         } else if (isRequired) {
-            settled.add(object.oid());
-            missing = missing.with(object);
-            addNeedsOf(object, true);
+            restore(object);
         }
     }
 
-    /// Stored queries know the columns of other relations by number. A relation is never settled, since each of its
+    /// Stored queries know the columns of other relations by number. A live relation is never settled, since each of its
     /// columns is a need of its own.
     private void resolve(Relation relation, Need need) {
         Relation now = counterparts.of(relation);
+        if (now == null && need.isRequired() && relation instanceof ViewDescriptor view) {
+            restore(view);
+            return;
+        }
         if (now == null || now instanceof SystemView) {
             if (need.isRequired()) {
                 throw absent(relation.kind(), relation.schema(), relation.name());
@@ -322,12 +333,10 @@ final class Prerequisites {
         if (configuration != null) {
             TextSearchDescriptor now = counterparts.of(configuration);
             if (now == null) {
-                throw absent(
-                        TextSearchDescriptor.NOUN,
-                        configuration.schemaIn(past),
-                        configuration.name());
+                restore(configuration);
+            } else {
+                use(oid, now.oid());
             }
-            use(oid, now.oid());
         }
         for (NamespaceDescriptor namespace : past.namespaces()) {
             if (namespace.oid() == oid) {
@@ -350,16 +359,24 @@ final class Prerequisites {
         }
     }
 
+    private void restore(CatalogObject object) {
+        settled.add(object.oid());
+        missing.add(object);
+        addNeedsOf(object, true);
+    }
+
     private void use(long old, long now) {
         settled.add(old);
         liveOids.put(old, now);
     }
 
     private void requireExtension(String name) {
-        if (live.database().extension(name) == null) {
+        CatalogObject old = past.database().extension(name);
+        if (live.database().extension(name) == null
+                && (old == null || !restored.contains(old.oid()))) {
             throw new QuorateException(
                             ErrorCode.UNDEFINED_OBJECT,
-                            "extension \"" + name + "\" is needed by the table to restore")
+                            "extension \"" + name + "\" is needed by an object to restore")
                     .withHint("Run CREATE EXTENSION first.");
         }
     }
@@ -404,16 +421,16 @@ final class Prerequisites {
     private static QuorateException changed(String kind, String name) {
         return new QuorateException(
                         ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "%s \"%s\" is not defined as the table to restore needs it"
+                        "%s \"%s\" is not defined as an object to restore needs it"
                                 .formatted(kind, name))
-                .withHint("Undo its change first, or restore the whole database from a backup.");
+                .withHint("Undo its change first, or restore the whole database.");
     }
 
     private static QuorateException absent(String kind, String schema, String name) {
         return new QuorateException(
                         ErrorCode.UNDEFINED_OBJECT,
-                        "%s \"%s.%s\" is needed by the table to restore, and does not exist"
+                        "%s \"%s.%s\" is needed by an object to restore, and does not exist"
                                 .formatted(kind, schema, name))
-                .withHint("Restore or create it first.");
+                .withHint("Restore it first or in the same command.");
     }
 }

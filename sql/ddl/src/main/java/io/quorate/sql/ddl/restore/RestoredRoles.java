@@ -3,7 +3,11 @@ package io.quorate.sql.ddl.restore;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -14,8 +18,11 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the roles of a [RestoreSource] in the live catalog. A restore creates none.
@@ -53,6 +60,91 @@ final class RestoredRoles {
                     .withHint("Create the role first.");
         }
         return owner;
+    }
+
+    /// Throws unless the session has the privileges of the owner that the object had.
+    void requireFormerOwner(Securable object) {
+        Principal principal = session.principal();
+        long owner = Acls.owner(source.schema(), object.oid());
+        if (!principal.isSuperuser() && !(source.isOwnPast() && principal.hasPrivilegesOf(owner))) {
+            throw Principal.refusal("must be owner of " + object.noun() + " " + object.name());
+        }
+    }
+
+    /// Whether one of the objects still exists, with another owner, other grants or other policies. If so, warns that the
+    /// copy is private.
+    boolean warnIfAccessChanged(Stream<CatalogObject> objects) {
+        boolean hasChanged = source.isOwnPast() && objects.anyMatch(this::hasOtherAccessNow);
+        if (hasChanged) {
+            session.warn(
+                    "01000",
+                    "the owner, privileges or policies have changed since, so the copy belongs to the current role and has no grants");
+        }
+        return hasChanged;
+    }
+
+    private boolean hasOtherAccessNow(CatalogObject old) {
+        Schema past = source.schema();
+        Schema present = live.catalog().schema(past.databaseOid());
+        CatalogObject now =
+                old instanceof DatabaseDescriptor
+                        ? live.catalog().database(old.oid())
+                        : present.object(old.oid());
+        return now != null && !accessTo(old, past).equals(accessTo(now, present));
+    }
+
+    private static List<Object> accessTo(CatalogObject object, Schema schema) {
+        return List.of(
+                Acls.owner(schema, object.oid()),
+                Acls.grants(schema, Securable.of(object, schema)),
+                object instanceof TableDescriptor table ? table.rowSecurity() : RowSecurity.NONE);
+    }
+
+    /// Restores the entries of ALTER DEFAULT PRIVILEGES. They replace those that a DROP has left behind.
+    ///
+    /// @param schemas the new oids of the restored schemas, by old oid; 0 stands for the whole database
+    void putDefaultRights(long database, Map<Long, Long> schemas) {
+        changeEach((old, role) -> {
+            List<RoleDescriptor.DefaultRights> all = new ArrayList<>(role.defaultRights());
+            all.removeIf(
+                    each -> each.database() == database && schemas.containsValue(each.namespace()));
+            for (RoleDescriptor.DefaultRights each : old.defaultRights()) {
+                Long schema = schemas.get(each.namespace());
+                if (schema != null && each.database() == source.schema().databaseOid()) {
+                    all.add(
+                            new RoleDescriptor.DefaultRights(
+                                    session.newId(),
+                                    database,
+                                    schema,
+                                    each.kind(),
+                                    grants(each.grants())));
+                }
+            }
+            return role.withDefaultRights(all);
+        });
+    }
+
+    /// Restores the settings that roles had in the source's database.
+    void putSettings(long database) {
+        changeEach((old, role) -> {
+            Map<String, String> settings = old.settingsIn(source.schema().databaseOid());
+            return settings.isEmpty() ? role : role.withSettings(database, settings);
+        });
+    }
+
+    /// @param change takes a role of the source and its live counterpart
+    private void changeEach(BinaryOperator<RoleDescriptor> change) {
+        for (RoleDescriptor old : source.schema().roles()) {
+            Long oid = find(old.oid());
+            RoleDescriptor role =
+                    oid == null ? null : RoleDirectory.find(session.changes().known(), oid);
+            if (role != null) {
+                RoleDescriptor changed = change.apply(old, role);
+                if (!changed.equals(role)) {
+                    session.changes().put(changed);
+                }
+            }
+        }
     }
 
     /// The owner and the grants that an object had, for its restored successor.

@@ -5,6 +5,11 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.store.DestroyedStorage;
@@ -96,7 +101,7 @@ public final class StorageChanges {
                 throw new QuorateException(
                                 ErrorCode.SNAPSHOT_TOO_OLD,
                                 "garbage collection may have deleted the rows to restore")
-                        .withHint("Restore the table from a backup.");
+                        .withHint("Restore them from a backup.");
             }
             DestroyedStorage.write(transaction, destroyed, readAt);
         }
@@ -124,9 +129,46 @@ public final class StorageChanges {
                                 transformedColumns(now)));
             }
         }
+        if (ClusterFeature.SCHEMA_RESTORES.isActive(env)) {
+            entries.addAll(droppedContainers(before, after));
+        }
         if (!entries.isEmpty()) {
             RemovalLog.append(transaction, entries, readAt);
         }
+    }
+
+    /// The entries of the databases and schemas that are gone.
+    private static List<RemovalLog.Entry> droppedContainers(Catalog before, Catalog after) {
+        List<RemovalLog.Entry> entries = new ArrayList<>();
+        for (Change<Long, DatabaseDescriptor> change :
+                after.databasesByOid().changesSince(before.databasesByOid())) {
+            long database = change.key();
+            if (change.before() != null && change.after() == null) {
+                entries.add(entry(RemovalLog.Kind.DATABASE_DROPPED, database, change.before()));
+            } else if (change.before() != null
+                    && change.before().hasInitialPublic()
+                    && after.schema(database).object(Schema.PUBLIC_OID) == null) {
+                entries.add(
+                        entry(
+                                RemovalLog.Kind.SCHEMA_DROPPED,
+                                database,
+                                new NamespaceDescriptor(Schema.PUBLIC_OID, Schema.PUBLIC)));
+            }
+        }
+        for (Change<Long, SchemaObjects> scope : after.scopes().changesSince(before.scopes())) {
+            long database = scope.key();
+            for (Change<Long, NamespaceDescriptor> change :
+                    after.objects(database)
+                            .namespaces()
+                            .changesSince(before.objects(database).namespaces())) {
+                if (change.before() != null
+                        && change.after() == null
+                        && after.database(database) != null) {
+                    entries.add(entry(RemovalLog.Kind.SCHEMA_DROPPED, database, change.before()));
+                }
+            }
+        }
+        return entries;
     }
 
     private RemovalLog.@Nullable Kind kindOf(
@@ -142,8 +184,8 @@ public final class StorageChanges {
     }
 
     private static RemovalLog.Entry entry(
-            RemovalLog.Kind kind, long database, TableDescriptor table) {
-        return new RemovalLog.Entry(
-                kind, database, table.oid(), table.schema(), table.name(), List.of());
+            RemovalLog.Kind kind, long database, CatalogObject object) {
+        String schema = object instanceof CatalogObject.InSchema member ? member.schema() : "";
+        return new RemovalLog.Entry(kind, database, object.oid(), schema, object.name(), List.of());
     }
 }

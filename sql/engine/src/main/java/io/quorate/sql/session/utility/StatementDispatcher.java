@@ -30,6 +30,7 @@ import io.quorate.sql.parse.ast.SystemTime;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import io.quorate.sql.plpgsql.PlFunction;
 import io.quorate.sql.session.audit.DdlAudit;
 import io.quorate.sql.session.body.ClientStatements;
@@ -390,6 +391,9 @@ public final class StatementDispatcher implements ClientStatements {
     }
 
     private String flashback(UtilityStatement.Flashback statement, SchemaChange ddl) {
+        if (statement.kind() == ObjectKind.DATABASE) {
+            DdlStatements.refuseInBlock("FLASHBACK DATABASE", ddl);
+        }
         SystemTime time = statement.time();
         Timestamp at = time == null ? null : snapshots.timestampOf(time);
         History history =

@@ -1,5 +1,6 @@
 package io.quorate.sql.parse.ast;
 
+import io.quorate.sql.parse.ast.kind.ObjectKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -138,12 +139,13 @@ public sealed interface UtilityStatement extends Statement {
     /// `ADMIN COMPACT [TABLE t]`.
     record Compact(@Nullable QualifiedName table, int position) implements UtilityStatement {}
 
-    /// FLASHBACK TABLE.
+    /// FLASHBACK TABLE, SCHEMA or DATABASE.
     ///
     /// @param time null unless `point` is [Point#SYSTEM_TIME]
-    /// @param newName of RENAME TO, which takes one table; null unless written
+    /// @param newName of RENAME TO, which takes one object; null unless written
     record Flashback(
-            List<QualifiedName> tables,
+            ObjectKind kind,
+            List<QualifiedName> names,
             Point point,
             @Nullable SystemTime time,
             @Nullable QualifiedName newName,
@@ -156,7 +158,7 @@ public sealed interface UtilityStatement extends Statement {
         }
 
         public Flashback {
-            tables = List.copyOf(tables);
+            names = List.copyOf(names);
         }
     }
 

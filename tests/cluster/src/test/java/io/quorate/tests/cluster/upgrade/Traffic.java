@@ -413,7 +413,10 @@ final class Traffic {
         a.run(
                 "CREATE TABLE %s AS SELECT 1 AS n".formatted(table),
                 "ALTER TABLE %s ALTER n TYPE bigint USING n * 100".formatted(table),
-                "DROP TABLE " + table);
+                "DROP TABLE " + table,
+                // An older node must still be able to read the log of drops.
+                "CREATE SCHEMA " + table,
+                "DROP SCHEMA " + table);
         b.run("FLASHBACK TABLE %s TO BEFORE DROP".formatted(table));
         assertThat(a.value("TABLE " + table)).isEqualTo("100");
     }

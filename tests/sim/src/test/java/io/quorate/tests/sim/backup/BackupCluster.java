@@ -187,9 +187,17 @@ public final class BackupCluster implements Gateways, AutoCloseable {
     }
 
     void restorePart(Path directory, @Nullable Timestamp at, PartialRestore.Selection selection) {
+        restorePart(directory, at, selection, null);
+    }
+
+    void restorePart(
+            Path directory,
+            @Nullable Timestamp at,
+            PartialRestore.Selection selection,
+            PartialRestore.@Nullable Parts parts) {
         try {
             new RestoreJob(context(), location(directory))
-                    .runPart(at, selection, random.nextLong());
+                    .runPart(at, selection, parts, random.nextLong());
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

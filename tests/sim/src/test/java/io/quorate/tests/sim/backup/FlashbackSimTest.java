@@ -8,6 +8,7 @@ import io.quorate.sim.FaultKind;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.Faults;
 import io.quorate.sim.SimRandom;
+import io.quorate.sql.QuorateSql;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import java.time.Duration;
@@ -19,6 +20,32 @@ import org.junit.jupiter.api.Test;
 class FlashbackSimTest {
     private static final boolean IS_FULL = Boolean.getBoolean("quorate.full");
     private static final int ROUNDS = 6;
+
+    /// A table that is dropped by itself, with its schema or with its database.
+    private record Victim(String kind, String name) {
+        static Victim of(int round) {
+            return new Victim(List.of("TABLE", "SCHEMA", "DATABASE").get(round % 3), "t" + round);
+        }
+
+        String database() {
+            return kind.equals("DATABASE") ? name : QuorateSql.DATABASE;
+        }
+
+        String table() {
+            return kind.equals("SCHEMA") ? name + ".t" : name;
+        }
+
+        String drop() {
+            return "DROP " + kind + " " + name + (kind.equals("SCHEMA") ? " CASCADE" : "");
+        }
+
+        String undo(long openMillis) {
+            String undo = "FLASHBACK " + kind + " " + name + " TO BEFORE DROP";
+            return kind.equals("DATABASE")
+                    ? undo
+                    : "BEGIN; %s; SELECT pg_sleep(%d / 1000.0); COMMIT".formatted(undo, openMillis);
+        }
+    }
 
     @Test
     void garbageCollectionNeverTakesATableThatCameBack() {
@@ -34,11 +61,16 @@ class FlashbackSimTest {
 
     private static boolean run(BackupCluster cluster, boolean hasFaults) {
         SimRandom random = cluster.world.random("flashback");
-        List<String> tables = IntStream.range(0, ROUNDS).mapToObj(round -> "t" + round).toList();
-        for (String table : tables) {
+        List<Victim> victims = IntStream.range(0, ROUNDS).mapToObj(Victim::of).toList();
+        for (Victim victim : victims) {
+            if (!victim.kind().equals("TABLE")) {
+                cluster.sql("CREATE " + victim.kind() + " " + victim.name());
+            }
             cluster.sql(
+                    0,
+                    victim.database(),
                     "CREATE TABLE %s (k int PRIMARY KEY, v text UNIQUE); INSERT INTO %1$s SELECT n, repeat('x', n) FROM generate_series(1, 100) n"
-                            .formatted(table));
+                            .formatted(victim.table()));
         }
         cluster.sql("DROP TABLE t0");
         cluster.sql("FLASHBACK TABLE t0 TO BEFORE DROP");
@@ -52,28 +84,26 @@ class FlashbackSimTest {
                             Duration.ofSeconds(3));
             new Faults(cluster.world, Cluster.NODES, plan).start();
         }
-        for (String table : tables.subList(1, ROUNDS)) {
+        for (Victim victim : victims.subList(1, ROUNDS)) {
             // The second drop meets a collector that may still remember the first.
             for (int drops = 0; drops < 2; drops++) {
-                attempt(cluster, "DROP TABLE " + table);
+                attempt(cluster, victim.drop());
                 cluster.sleep(Duration.ofMillis(random.between(0, 3_000)));
-                attempt(
-                        cluster,
-                        "BEGIN; FLASHBACK TABLE %s TO BEFORE DROP; SELECT pg_sleep(%d / 1000.0); COMMIT"
-                                .formatted(
-                                        table, random.chance(0.5) ? 0 : random.between(0, 2_000)));
+                attempt(cluster, victim.undo(random.chance(0.5) ? 0 : random.between(0, 2_000)));
             }
         }
         cluster.sleep(Duration.ofSeconds(4));
         List<String> back =
                 cluster.retry(() ->
-                        cluster.sql("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"));
-        assertThat(back).contains(tables.getFirst());
-        for (String table : back) {
+                        cluster.sql(
+                                "SELECT tablename FROM pg_tables WHERE schemaname = 'public' UNION SELECT nspname FROM pg_namespace UNION SELECT datname FROM pg_database"));
+        assertThat(back).contains("t0");
+        for (Victim victim : victims.stream().filter(each -> back.contains(each.name())).toList()) {
             String check =
-                    "ADMIN CHECK TABLE %s; SELECT count(*), sum(k) FROM %1$s".formatted(table);
-            assertThat(cluster.retry(() -> cluster.sql(check)))
-                    .as(table)
+                    "ADMIN CHECK TABLE %s; SELECT count(*), sum(k) FROM %1$s"
+                            .formatted(victim.table());
+            assertThat(cluster.retry(() -> cluster.sql(0, victim.database(), check)))
+                    .as("%s", victim)
                     .containsExactly("100 5050");
         }
         return true;
@@ -83,7 +113,11 @@ class FlashbackSimTest {
         try {
             cluster.sql(script);
         } catch (QuorateException error) {
-            if (error.code() != ErrorCode.UNDEFINED_TABLE) {
+            if (!List.of(
+                            ErrorCode.UNDEFINED_TABLE,
+                            ErrorCode.INVALID_SCHEMA_NAME,
+                            ErrorCode.INVALID_CATALOG_NAME)
+                    .contains(error.code())) {
                 BackupCluster.requirePassing(error);
             }
         }

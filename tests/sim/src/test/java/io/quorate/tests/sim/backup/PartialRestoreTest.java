@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.internal.PartialRestore.Parts;
 import io.quorate.sql.internal.PartialRestore.Selection;
 import io.quorate.tests.sim.ShopSchema;
 import io.quorate.tso.api.Timestamp;
@@ -86,6 +87,63 @@ class PartialRestoreTest {
                 return true;
             });
         }
+    }
+
+    @Test
+    void schemasAndTablesThatNeedEachOtherReturnTogether() {
+        try (BackupCluster cluster = new BackupCluster(1, 0)) {
+            cluster.client(() -> restoreSets(cluster));
+        }
+    }
+
+    private boolean restoreSets(BackupCluster cluster) {
+        cluster.sql(
+                String.join(
+                        "; ",
+                        "BEGIN",
+                        ShopSchema.ROLES,
+                        ShopSchema.CREATE,
+                        ShopSchema.OTHERS,
+                        "CREATE TABLE team AS SELECT 1 AS id; CREATE TABLE member AS SELECT 1 AS id",
+                        "CREATE VIEW members AS TABLE member",
+                        "CREATE POLICY p ON team USING (id IN (TABLE members))",
+                        "CREATE POLICY p ON member USING (id IN (TABLE team))",
+                        "COMMIT; CREATE DATABASE other"));
+        List<String> before = description(cluster, FIRST);
+        List<String> others = cluster.sql(ShopSchema.describeOthers("shop"));
+        cluster.backup(directory, false, Duration.ZERO);
+
+        cluster.sql("DROP TABLE team, member CASCADE");
+        assertRefused(cluster, new Selection(FIRST, "team", null, null), "public.member");
+        Selection inPlace = new Selection(FIRST, null, null, null);
+        cluster.restorePart(
+                directory,
+                null,
+                inPlace,
+                new Parts(List.of("team", "member", "public.team"), List.of()));
+        assertThat(cluster.sql("TABLE team; TABLE members")).containsExactly("1", "1");
+
+        Parts shop = new Parts(List.of(), List.of("shop"));
+        assertThatThrownBy(() -> cluster.restorePart(directory, null, inPlace, shop))
+                .hasMessageContaining("already exists");
+        assertThatThrownBy(() ->
+                        cluster.restorePart(
+                                directory, null, inPlace, new Parts(List.of(), List.of("none"))))
+                .hasMessageContaining("has no schema none");
+        cluster.restorePart(directory, null, new Selection(FIRST, null, "old", null), shop);
+        cluster.sql("DROP SCHEMA shop CASCADE");
+        assertThat(cluster.sql(ShopSchema.describeOthers("old"))).isEqualTo(others);
+
+        cluster.restorePart(
+                directory,
+                null,
+                new Selection(FIRST, null, null, "other"),
+                new Parts(List.of("shop.orders"), List.of("shop", "public")));
+        assertThat(description(cluster, "other")).isEqualTo(before);
+        assertThat(cluster.sql(1, "other", ShopSchema.describeOthers("shop"))).isEqualTo(others);
+        assertThat(cluster.sql(1, "other", "TABLE members; " + ShopSchema.INSERT))
+                .containsExactly("1", "true");
+        return true;
     }
 
     private static void assertNamesAreKept(BackupCluster cluster, String database) {

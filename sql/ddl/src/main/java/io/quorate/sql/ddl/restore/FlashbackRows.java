@@ -1,0 +1,43 @@
+package io.quorate.sql.ddl.restore;
+
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.backfill.KeyCopies;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.exec.load.KeySink;
+import java.util.function.Predicate;
+
+/// Gives restored tables the rows of a past snapshot: their old storage if it is intact, or else a copy.
+final class FlashbackRows implements ObjectRestore.Rows {
+    private final History.Snapshot past;
+    private final SchemaTransaction changes;
+    private final KeySink sink;
+    private final Predicate<TableDescriptor> adopt;
+
+    /// @param adopt claims the old storage of a restored table, or returns false
+    FlashbackRows(History.Snapshot past, DdlSession session, Predicate<TableDescriptor> adopt) {
+        this.past = past;
+        this.adopt = adopt;
+        changes = session.changes();
+        sink = changes.newSink(session.workspace());
+    }
+
+    static FlashbackRows copied(History.Snapshot past, DdlSession session) {
+        return new FlashbackRows(past, session, _ -> false);
+    }
+
+    @Override
+    public TableDescriptor place(TableDescriptor old, TableDescriptor restored) {
+        if (adopt.test(restored)) {
+            return restored;
+        }
+        TableDescriptor moved = RestoreSource.movedTo(restored, changes.newId());
+        KeyCopies.copy(past.reader(), old, moved, sink);
+        return moved;
+    }
+
+    @Override
+    public void finish() {
+        sink.finish();
+    }
+}

@@ -1,0 +1,360 @@
+package io.quorate.sql.ddl.restore;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.CatalogKind;
+import io.quorate.sql.catalog.CatalogObject;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TextSearchDescriptor;
+import io.quorate.sql.catalog.part.CommentTarget;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.part.PartitionIndex;
+import io.quorate.sql.catalog.part.Partitioning;
+import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.ddl.backfill.Renumbering;
+import io.quorate.sql.ddl.backfill.StoredOids;
+import io.quorate.sql.ddl.restore.RestoreSet.Member;
+import io.quorate.sql.ddl.restore.RestoreSet.Root;
+import io.quorate.sql.ddl.routine.StandardBodies;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// Adds a [RestoreSet] to the session's database, with privileges and comments, and with the [Prerequisites] that are
+/// missing there. Tables bring their indexes, constraints, triggers, policies and sequences.
+public final class ObjectRestore {
+    /// The order in which prerequisites are announced. Other kinds come first.
+    private static final List<CatalogKind> NOTICE_ORDER =
+            List.of(CatalogKind.TYPE, CatalogKind.ROUTINE, CatalogKind.SEQUENCE);
+
+    private final RestoreSource source;
+    private final ClusterMeta meta;
+    private final DdlSession session;
+    private final SchemaTransaction changes;
+    private final Schema past;
+    private final Schema live;
+    private final RestoredRoles roles;
+    private final RestoredNames names;
+
+    private final RestoredSchemas schemas;
+    private final RestoreSet set;
+
+    /// Gives the restored tables their rows.
+    public interface Rows {
+        /// Returns `restored` with the storage that has the rows of `old`.
+        TableDescriptor place(TableDescriptor old, TableDescriptor restored);
+
+        /// Follows the last table.
+        default void finish() {}
+    }
+
+    public ObjectRestore(
+            RestoreSource source, RestoreSet set, ClusterMeta meta, DdlSession session) {
+        this.source = source;
+        this.set = set;
+        this.meta = meta;
+        this.session = session;
+        changes = session.changes();
+        past = source.schema();
+        live = changes.known();
+        roles = new RestoredRoles(source, session);
+        names = new RestoredNames(live);
+        schemas = new RestoredSchemas(past, live, roles, session);
+    }
+
+    /// @param keepsIds whether the objects get their old oids again, which nothing live may have
+    public void run(boolean keepsIds, Rows rows) {
+        // A copy must not show rows to a role that has lost its access to them. A whole schema is
+        // closed instead of its objects, since views and functions must keep their owners.
+        boolean isPrivate =
+                roles.warnIfAccessChanged(
+                        Stream.concat(
+                                set.objects().stream(),
+                                set.schemas().stream().map(RestoreSet.WholeSchema::old)));
+        Map<Long, Long> schemaOids = schemas.put(set, keepsIds, isPrivate);
+        RestoredForeignKeys foreignKeys =
+                new RestoredForeignKeys(source, set.members().keySet(), session);
+        SchemaObjects own = tablesAndSequences(keepsIds, foreignKeys);
+        List<CatalogObject> others = others();
+        List<CatalogObject> all = new ArrayList<>(own.tables().values());
+        all.addAll(own.sequences().values());
+        all.addAll(others);
+        Set<Long> selected = new HashSet<>(schemaOids.keySet());
+        all.forEach(object -> selected.add(object.oid()));
+
+        Prerequisites prerequisites = new Prerequisites(source, all, selected, session);
+        all.addAll(prerequisites.missing());
+        others.addAll(prerequisites.missing());
+        securablesOf(all).forEach(roles::requireFormerOwner);
+        warnOfSequences(own, selected);
+        Renumbering numbers = new Renumbering(past, keepsIds ? List.of() : all, meta::allocateIds);
+        schemaOids.forEach(numbers::redirect);
+        prerequisites.redirect(numbers);
+        List<RightsDescriptor> rights =
+                rightsOf(own.all(), isPrivate && schemaOids.isEmpty(), numbers);
+        rights.addAll(rightsOf(others, false, numbers));
+
+        requireTableNames();
+        others.sort(Comparator.comparingInt(each -> NOTICE_ORDER.indexOf(each.catalogKind())));
+        for (CatalogObject object : others) {
+            putOther(object, numbers);
+            if (!selected.contains(object.oid())) {
+                session.notice(
+                        "00000",
+                        "%s \"%s\" is restored too".formatted(object.noun(), object.name()));
+            }
+        }
+        Map<Long, TableDescriptor> tables = named(own, numbers);
+        for (TableDescriptor old : own.tables().values()) {
+            TableDescriptor table = Check.present(tables.get(old.oid()), "each has a name");
+            tables.put(old.oid(), rows.place(old, foreignKeys.connect(old, table)));
+        }
+        rows.finish();
+        foreignKeys.blockTargets();
+        tables.values().forEach(changes::put);
+        own.sequences().values().forEach(sequence -> putOwned(sequence, tables, numbers));
+        if (keepsIds) {
+            tables.values().forEach(this::reclaimSequences);
+        }
+        rights.stream()
+                .filter(each -> each.owner() != RoleDirectory.SUPERUSER || each.grants() != null)
+                .forEach(changes::put);
+        putComments(all, numbers);
+
+        own.tables()
+                .values()
+                .forEach(old -> RestoredReplication.follow(old, past, numbers, session));
+        if (!keepsIds) {
+            translateOids(own, schemaOids.isEmpty() ? Set.of() : selected, numbers);
+        }
+        foreignKeys.validate(own.tables().values(), numbers);
+        own.tables().values().forEach(new StaleIndexes(past, numbers, meta, session)::rebuildIn);
+    }
+
+    /// The tables as they will return, still with their old ids, and the sequences that they own.
+    private SchemaObjects tablesAndSequences(boolean keepsIds, RestoredForeignKeys foreignKeys) {
+        TableLinks links = new TableLinks(past, set.members().keySet(), session);
+        Counterparts counterparts = new Counterparts(source, live);
+        Predicate<Member> hasOriginal =
+                member -> counterparts.of(member.root().table()) instanceof TableDescriptor;
+        boolean isCopyOfSchema =
+                !set.schemas().isEmpty() && set.members().values().stream().anyMatch(hasOriginal);
+        SchemaObjects own = SchemaObjects.NONE;
+        for (Member member : set.members().values()) {
+            Cancellation.step();
+            TableDescriptor table =
+                    links.detached(RestoreSource.restorable(member.table(), session));
+            if (isCopyOfSchema || hasOriginal.test(member)) {
+                table = links.isolated(table);
+            }
+            own = own.with(foreignKeys.resolve(roles.withPolicyRoles(table)));
+            for (SequenceDescriptor sequence : past.sequencesOf(table.oid())) {
+                if (!keepsIds || live.sequence(sequence.oid()) == null) {
+                    own = own.with(sequence);
+                }
+            }
+        }
+        return own;
+    }
+
+    /// The other selected objects. An extension that is installed stays where it is.
+    private List<CatalogObject> others() {
+        List<CatalogObject> others = new ArrayList<>(set.others());
+        others.removeIf(each ->
+                each instanceof DatabaseDescriptor.Extension
+                        && live.database().extension(each.name()) != null);
+        others.replaceAll(each ->
+                each instanceof RoutineDescriptor routine
+                        ? StandardBodies.upgraded(routine, past, session)
+                        : each);
+        return others;
+    }
+
+    private void warnOfSequences(SchemaObjects own, Set<Long> selected) {
+        Map<Long, String> behind = new TreeMap<>();
+        for (TableDescriptor table : own.tables().values()) {
+            behind.putAll(RestoredSequences.behind(table, selected, source, session));
+        }
+        behind.values().forEach(name -> RestoredSequences.warn(name, session));
+    }
+
+    /// Makes `reg…` values name the live counterparts of their objects, or else the restored objects.
+    ///
+    /// @param preferred the old oids of the objects whose copies come before their counterparts
+    private void translateOids(SchemaObjects own, Set<Long> preferred, Renumbering numbers) {
+        Counterparts counterparts = new Counterparts(source, changes.known());
+        StoredOids oids =
+                new StoredOids(
+                        oid -> {
+                            if (past.role(oid) != null) {
+                                return roles.find(oid);
+                            }
+                            CatalogObject holder = past.holderOf(oid);
+                            Long found =
+                                    holder != null && preferred.contains(holder.oid())
+                                            ? null
+                                            : counterparts.oidOf(oid);
+                            return found == null && numbers.has(oid)
+                                    ? (Long) numbers.id(oid)
+                                    : found;
+                        },
+                        session);
+        own.tables().keySet().forEach(old -> oids.translateIn(numbers.id(old)));
+    }
+
+    /// @param isPrivate whether the objects go to the current role, without grants
+    private List<RightsDescriptor> rightsOf(
+            List<CatalogObject> objects, boolean isPrivate, Renumbering numbers) {
+        List<RightsDescriptor> rights = new ArrayList<>();
+        for (Securable object : securablesOf(objects)) {
+            long oid = numbers.id(object.oid());
+            rights.add(
+                    isPrivate
+                            ? new RightsDescriptor(oid, session.principal().oid(), null)
+                            : roles.rightsOf(object.oid(), oid));
+        }
+        return rights;
+    }
+
+    private List<Securable> securablesOf(List<CatalogObject> objects) {
+        return Securable.withPartitions(objects.stream(), past);
+    }
+
+    /// Reserves the names of the tables that were asked for.
+    private void requireTableNames() {
+        for (Member member : set.members().values()) {
+            Root root = member.root();
+            if (root.table().oid() == member.table().oid()) {
+                names.require(root.schemaOf(root.table().schema()), root.newName());
+            }
+        }
+    }
+
+    /// The renumbered tables by their old oid.
+    private Map<Long, TableDescriptor> named(SchemaObjects own, Renumbering numbers) {
+        Map<Long, TableDescriptor> tables = new TreeMap<>();
+        for (TableDescriptor old : own.tables().values()) {
+            Root root = Check.present(set.members().get(old.oid()), "it was added").root();
+            String schema = schemas.open(root.schemaOf(old.schema()));
+            String name =
+                    root.table().oid() == old.oid()
+                            ? root.newName()
+                            : names.choose(schema, old.name(), root.table().name(), root.newName());
+            TableDescriptor table =
+                    old.renumbered(numbers).change().schema(schema).name(name).build();
+            Partitioning parts = table.partitioning();
+            if (parts != null) {
+                table = table.withPartitioning(parts.mapPartitions(part -> named(part, root)));
+            }
+            UnaryOperator<IndexDescriptor> rename =
+                    index ->
+                            index.columnIds().isEmpty()
+                                    ? index
+                                    : index.withName(
+                                            names.choose(schema, index.name(), old.name(), name));
+            tables.put(
+                    old.oid(),
+                    table.change()
+                            .primary(rename.apply(table.primary()))
+                            .secondary(table.secondary().stream().map(rename).toList())
+                            .build());
+        }
+        return tables;
+    }
+
+    /// A partition that shares its table's storage.
+    private Partitioning.Partition named(Partitioning.Partition part, Root root) {
+        String schema = schemas.open(root.schemaOf(part.schema()));
+        String name = names.choose(schema, part.name(), root.table().name(), root.newName());
+        List<PartitionIndex> indexes = new ArrayList<>(part.indexes());
+        indexes.replaceAll(index ->
+                index instanceof PartitionIndex.Inherited(long parent, long oid, String old)
+                        ? new PartitionIndex.Inherited(
+                                parent, oid, names.choose(schema, old, part.name(), name))
+                        : index);
+        return part.withName(schema, name).withIndexes(indexes);
+    }
+
+    /// Stores an object that has no rows and belongs to no table.
+    private void putOther(CatalogObject old, Renumbering numbers) {
+        Cancellation.step();
+        String schema = schemas.open(set.targetOf(old));
+        long schemaOid = Check.present(changes.known().namespace(schema), "it is open").oid();
+        CatalogObject object =
+                switch (old.renumbered(numbers)) {
+                    case CatalogObject.InSchema member -> member.withName(schema, member.name());
+                    case TextSearchDescriptor configuration ->
+                            configuration
+                                    .withName(schemaOid, configuration.name())
+                                    .withOwner(roles.requireOwner(configuration.owner()));
+                    case CatalogObject other -> other;
+                };
+        names.require(schema, object);
+        if (old instanceof SequenceDescriptor sequence) {
+            RestoredSequences.put(
+                    (SequenceDescriptor) object, source.positionOf(sequence), session);
+        } else {
+            changes.put(object);
+        }
+    }
+
+    /// @param tables the restored ones, by their old oid
+    private void putOwned(
+            SequenceDescriptor old, Map<Long, TableDescriptor> tables, Renumbering numbers) {
+        TableDescriptor table = Check.present(tables.get(old.ownerTable()), "it has an owner");
+        String oldTable = Check.present(past.table(old.ownerTable()), "it had an owner").name();
+        RestoredSequences.put(
+                old.renumbered(numbers)
+                        .withSchema(table.schema())
+                        .withName(names.choose(table.schema(), old.name(), oldTable, table.name())),
+                source.positionOf(old),
+                session);
+    }
+
+    /// An identity column owns its sequence again, if another table has brought that back meanwhile.
+    private void reclaimSequences(TableDescriptor table) {
+        for (SequenceDescriptor old : past.sequencesOf(table.oid())) {
+            SequenceDescriptor now = live.sequence(old.oid());
+            if (now != null && now.ownerTable() == 0 && old.isIdentityOf(table)) {
+                changes.put(now.withOwner(table.oid(), old.ownerColumn()));
+            }
+        }
+    }
+
+    private void putComments(List<CatalogObject> all, Renumbering numbers) {
+        SchemaObjects stored = SchemaObjects.NONE;
+        Set<CommentTarget> embedded = new HashSet<>();
+        for (CatalogObject object : all) {
+            if (object.address().isInDatabaseDescriptor()) {
+                embedded.add(object.address());
+            } else {
+                stored = stored.with(object);
+            }
+        }
+        for (Map.Entry<CommentTarget, String> comment : past.comments().entrySet()) {
+            CommentTarget target = comment.getKey();
+            if (target.isInDatabaseDescriptor()
+                    ? embedded.contains(target)
+                    : target.classOid() != CommentTarget.NAMESPACE && stored.has(target)) {
+                changes.comment(target.renumbered(numbers), comment.getValue());
+            }
+        }
+    }
+}
