@@ -60,3 +60,10 @@ DELETE FROM wide
 CREATE TABLE base (id int PRIMARY KEY, v text); CREATE TABLE heir (extra int, PRIMARY KEY (id)) INHERITS (base); INSERT INTO heir VALUES (1, 'a', 2)
 UPDATE base SET v = 'b'
 TRUNCATE base
+
+-- Messages.
+CREATE TABLE outbox (id int PRIMARY KEY)
+BEGIN; SELECT pg_logical_emit_message(true, 'undone', 'a'), pg_logical_emit_message(false, 'kept', 'b'); ROLLBACK
+BEGIN; INSERT INTO outbox VALUES (1); SELECT pg_logical_emit_message(true, 'ü', 'é'), pg_logical_emit_message(false, 'first', ''); INSERT INTO outbox VALUES (2); COMMIT
+BEGIN; SAVEPOINT s; SELECT pg_logical_emit_message(true, 'undone', 'c'); ROLLBACK TO s; COMMIT
+SELECT pg_logical_emit_message(true, '', '\x00ff'::bytea), pg_logical_emit_message(true, 'null', NULL::text)

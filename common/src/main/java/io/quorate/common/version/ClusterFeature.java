@@ -69,6 +69,8 @@ public enum ClusterFeature {
     LEADER_ZONES(4, "a preferred zone"),
     HEALTH_REPORTS(4, "a report on disks and links"),
     SCHEMA_RESTORES(4, "a record of a dropped schema or database"),
+    LOGICAL_MESSAGES(4, "pg_logical_emit_message"),
+    REPLICATION_STATISTICS(4, "a report on a replication connection"),
     ;
 
     private final int since;

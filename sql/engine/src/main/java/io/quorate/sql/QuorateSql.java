@@ -59,6 +59,7 @@ import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.slot.SlotKeeper;
+import io.quorate.sql.feed.slot.SlotPositions;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.internal.LoginLog;
@@ -232,6 +233,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         StatementMonitor monitor = new StatementMonitor(env, meta::nodes, logSettings::slowMillis);
         events = new ClusterEvents(env, meta::nodes);
         SlotStore replicationSlots = new SlotStore(transactions);
+        ChangeLog changeLog = new ChangeLog(env, transactions, oracle);
         ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
         Supplier<SessionLocks> backgroundLocks =
                 () -> locks.open(freeProcessId(), () -> 0, () -> {});
@@ -248,7 +250,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                                 LinksView.of(meta),
                                 JobsView.of(jobs.registry()),
                                 ColocationGroupsView.of(env)),
-                        replicationSlots::all);
+                        new SlotPositions(replicationSlots, changeLog));
 
         schemas =
                 new SchemaManager(
@@ -330,7 +332,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                         clusterSessions,
                         locks,
                         new NotificationHub(env, transactions, oracle, meta::nodes),
-                        new ChangeLog(env, transactions, oracle),
+                        changeLog,
                         replicationSlots,
                         monitor,
                         logSettings,

@@ -7,6 +7,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -46,8 +47,7 @@ public final class ClusterSessions {
                         SessionWire.SERVICE,
                         (_, request) ->
                                 switch (request) {
-                                    case SessionWire.Request.ListAll() ->
-                                            new SessionWire.Reply(true, own.all());
+                                    case SessionWire.Request.ListAll() -> listing(own.all());
                                     case SessionWire.Request.Cancel(int processId) ->
                                             new SessionWire.Reply(own.cancel(processId), List.of());
                                     case SessionWire.Request.CancelWithKey(
@@ -58,6 +58,18 @@ public final class ClusterSessions {
                                     case SessionWire.Request.End(int processId) ->
                                             new SessionWire.Reply(own.end(processId), List.of());
                                 });
+    }
+
+    private SessionWire.Reply listing(List<SessionActivity> sessions) {
+        List<Integer> walSenders =
+                sessions.stream()
+                        .filter(SessionActivity::isWalSender)
+                        .map(SessionActivity::processId)
+                        .toList();
+        return new SessionWire.Reply(
+                true,
+                sessions,
+                ClusterFeature.REPLICATION_STATISTICS.isActive(env) ? walSenders : null);
     }
 
     /// The number of a node's session.

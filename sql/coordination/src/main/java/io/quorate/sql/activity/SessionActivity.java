@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param changeMicros when `state` was entered
 /// @param query the running statement, or the last one; only its beginning where it is long
 /// @param progress of the index that it builds; null if none
+/// @param isWalSender whether it is a replication connection; [SessionWire.Reply] carries that
 @OwnCodec
 public record SessionActivity(
         @Fixed int processId,
@@ -30,10 +31,30 @@ public record SessionActivity(
         @Fixed long changeMicros,
         State state,
         String query,
-        @Nullable IndexProgress progress) {
+        @Nullable IndexProgress progress,
+        boolean isWalSender) {
     static final Codec<SessionActivity> CODEC =
             Codecs.record(SessionActivity.class)
-                    .with("address", Codecs.nullAs("", Codecs.of(String.class)));
+                    .with("address", Codecs.nullAs("", Codecs.of(String.class)))
+                    .without("isWalSender", false);
+
+    public SessionActivity asWalSender() {
+        return new SessionActivity(
+                processId,
+                database,
+                user,
+                application,
+                address,
+                port,
+                startMicros,
+                transactionMicros,
+                queryMicros,
+                changeMicros,
+                state,
+                query,
+                progress,
+                true);
+    }
 
     /// As PostgreSQL has them.
     @FirstCode(1)

@@ -1,10 +1,12 @@
 package io.quorate.sql.activity;
 
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.Codecs;
 import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.common.env.Network.Service;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What nodes ask each other about sessions, as bytes (docs/internals/rpc.md).
 final class SessionWire {
@@ -32,9 +34,23 @@ final class SessionWire {
 
     /// @param isFound whether there is the session that was meant
     /// @param sessions those of the node, where they were asked for
-    record Reply(boolean isFound, List<SessionActivity> sessions) {
+    /// @param walSenders the process ids of the replication connections among them; null before cluster version 4
+    record Reply(
+            boolean isFound,
+            List<SessionActivity> sessions,
+            @Added(1) @Nullable List<Integer> walSenders) {
         Reply {
-            sessions = List.copyOf(sessions);
+            sessions =
+                    sessions.stream()
+                            .map(each ->
+                                    walSenders != null && walSenders.contains(each.processId())
+                                            ? each.asWalSender()
+                                            : each)
+                            .toList();
+        }
+
+        Reply(boolean isFound, List<SessionActivity> sessions) {
+            this(isFound, sessions, null);
         }
     }
 }

@@ -151,11 +151,13 @@ public final class SqlSession
     /// What it does now.
     public SessionActivity activity() {
         SessionLogin login = session.login();
-        return activity.describe(
-                login.processId(),
-                login.database(),
-                login.userName(),
-                transactions.clock().nowMicros());
+        SessionActivity now =
+                activity.describe(
+                        login.processId(),
+                        login.database(),
+                        login.userName(),
+                        transactions.clock().nowMicros());
+        return replication == null ? now : now.asWalSender();
     }
 
     /// Ends its client's connection.

@@ -4,7 +4,7 @@ import io.quorate.common.metrics.Metrics;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
-import io.quorate.sql.feed.slot.Slot;
+import io.quorate.sql.feed.slot.SlotPositions;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.session.service.CatalogFunctions;
 import io.quorate.sql.system.cluster.ClusterFamily;
@@ -45,7 +45,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The system's own relations and the functions over them.
@@ -61,15 +60,16 @@ public final class SystemCatalog {
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
     public SystemCatalog(Metrics metrics, Functions functions) {
-        this(metrics, functions, List.of(), List::of);
+        this(metrics, functions, List.of(), null);
     }
 
     /// @param more views that read the running node, and bring their own columns
+    /// @param slots null without a cluster
     public SystemCatalog(
             Metrics metrics,
             Functions functions,
             List<SystemView> more,
-            Supplier<List<Slot>> slots) {
+            @Nullable SlotPositions slots) {
         binder = new Binder(functions);
         routines = new RoutineNames(functions);
         add(MetricsView.of(metrics));
@@ -111,7 +111,9 @@ public final class SystemCatalog {
                 contents, (schema, path) -> definitions(schema, path, SessionFormat.DEFAULT));
         PolicyFamily.register(contents);
         PublicationCatalogs.register(contents);
-        new SlotViews(slots).register(contents);
+        if (slots != null) {
+            new SlotViews(slots).register(contents);
+        }
         DependFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);

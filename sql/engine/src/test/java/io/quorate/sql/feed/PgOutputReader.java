@@ -59,6 +59,19 @@ public final class PgOutputReader {
                         yield new Message(kind, "TYPE " + types.get(oid), 0);
                     }
                     case 'R' -> new Message(kind, relation(in), 0);
+                    case 'M' -> {
+                        int flags = in.get();
+                        long lsn = in.getLong();
+                        String prefix = string(in);
+                        byte[] content = new byte[in.getInt()];
+                        in.get(content);
+                        yield new Message(
+                                kind,
+                                "MESSAGE %d %s %s"
+                                        .formatted(
+                                                flags, prefix, HexFormat.of().formatHex(content)),
+                                lsn);
+                    }
                     case 'T' -> truncate(in);
                     case 'I', 'U', 'D' -> change(kind, in);
                     default -> throw new AssertionError("a message of kind " + kind);

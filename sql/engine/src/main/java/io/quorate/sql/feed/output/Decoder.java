@@ -30,6 +30,7 @@ public final class Decoder {
     private final WantedPublications publications;
     private final RowFilters filters;
     private final @Nullable SessionFormat format;
+    private final boolean wantsMessages;
 
     private final Deque<LoggedTransaction> batch = new ArrayDeque<>();
     private final Deque<Message> ready = new ArrayDeque<>();
@@ -53,14 +54,21 @@ public final class Decoder {
     private record Output(Layout layout, List<Layout.Route> routes, @Nullable OutputTable table) {}
 
     /// @param lsn 0 for a description of a table or type, as in PostgreSQL
-    public record Message(long lsn, long xid, ByteSlice data, boolean isCommit) {}
+    /// @param isLast whether a consumer can confirm `lsn`: after a commit, or a message outside any transaction
+    public record Message(long lsn, long xid, ByteSlice data, boolean isLast) {
+        public boolean isCommit() {
+            return data.get(0) == 'C';
+        }
+    }
 
     /// @param format null for binary values
     public Decoder(
             LogReader reader,
             WantedPublications publications,
             RowFilters filters,
-            @Nullable SessionFormat format) {
+            @Nullable SessionFormat format,
+            boolean wantsMessages) {
+        this.wantsMessages = wantsMessages;
         this.reader = reader;
         this.publications = publications;
         this.filters = filters;
@@ -102,7 +110,7 @@ public final class Decoder {
             step(batch.getFirst());
         }
         Message message = ready.pollFirst();
-        if (message != null && message.isCommit()) {
+        if (message != null && message.isLast()) {
             position = message.lsn();
         }
         return message;
@@ -141,6 +149,7 @@ public final class Decoder {
                     send(transaction, List.of(table), Messages.row('D', table, row, null, format));
                 }
             }
+            case Entry.Message message -> logical(transaction, message);
             case Entry.Update update -> update(transaction, update);
             case Entry.Truncate truncate -> {
                 // A partition that is published as its ancestor cannot be emptied alone.
@@ -155,6 +164,15 @@ public final class Decoder {
                     send(transaction, emptied, Messages.truncate(truncate, emptied));
                 }
             }
+        }
+    }
+
+    private void logical(LoggedTransaction transaction, Entry.Message message) {
+        if (wantsMessages && message.isTransactional()) {
+            send(transaction, List.of(), Messages.logical(message, transaction.changeLsn()));
+        } else if (wantsMessages) {
+            long lsn = transaction.endLsn();
+            ready.add(new Message(lsn, 0, Messages.logical(message, lsn), true));
         }
     }
 

@@ -126,6 +126,16 @@ final class Messages {
         return out.intoSlice();
     }
 
+    static ByteSlice logical(Entry.Message message, long lsn) {
+        ByteWriter out = start('M');
+        out.putBoolean(message.isTransactional());
+        out.putLong(lsn);
+        string(message.prefix(), out);
+        out.putInt(message.content().length());
+        out.putRaw(message.content());
+        return out.intoSlice();
+    }
+
     private static ByteWriter start(char kind) {
         ByteWriter out = new ByteWriter();
         out.putByte(kind);

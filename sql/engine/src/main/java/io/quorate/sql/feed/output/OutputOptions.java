@@ -13,9 +13,8 @@ import java.util.regex.Pattern;
 
 /// The options of `pgoutput`.
 ///
-/// `streaming` and `messages` only permit kinds of messages. None is ever due: a transaction is logged when it commits, and
-/// there is no `pg_logical_emit_message`.
-public record OutputOptions(List<String> publications, boolean isBinary) {
+/// `streaming` only permits a kind of message that is never due, since a transaction is logged when it commits.
+public record OutputOptions(List<String> publications, boolean isBinary, boolean wantsMessages) {
     private static final int PROTOCOL_MAX = 3;
     private static final Pattern NAME =
             Pattern.compile("\\s*+(?:\"((?:[^\"]++|\"\")++)\"|([^,\"\\s]++))\\s*+(,|$)");
@@ -25,6 +24,7 @@ public record OutputOptions(List<String> publications, boolean isBinary) {
         List<String> publications = List.of();
         boolean isBinary = false;
         boolean streams = false;
+        boolean wantsMessages = false;
         Set<String> seen = new HashSet<>();
         for (Option option : options) {
             if (!seen.add(option.name())) {
@@ -41,7 +41,7 @@ public record OutputOptions(List<String> publications, boolean isBinary) {
                 case "publication_names" -> publications = names(option.text());
                 case "binary" -> isBinary = option.flag();
                 case "streaming" -> streams = option.flag();
-                case "messages" -> option.flag();
+                case "messages" -> wantsMessages = option.flag();
                 case "two_phase" -> {
                     if (option.flag()) {
                         throw noTwoPhase();
@@ -66,7 +66,7 @@ public record OutputOptions(List<String> publications, boolean isBinary) {
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "requested proto_version=1 does not support streaming, need 2 or higher");
         }
-        return new OutputOptions(publications, isBinary);
+        return new OutputOptions(publications, isBinary, wantsMessages);
     }
 
     public static QuorateException noTwoPhase() {

@@ -8,6 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.feed.log.ChangeLog;
 import io.quorate.sql.feed.log.Lsn;
+import io.quorate.sql.feed.slot.SlotStatistics;
 import io.quorate.sql.internal.replication.ChangeStream;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,13 @@ public final class SlotStream implements ChangeStream {
     private long confirmed;
     private long saved;
     private long savedNanos;
+    private long unsavedTransactions;
+    private long unsavedBytes;
+    private SlotStatistics.@Nullable Feedback feedback;
+
+    /// True at first, which clears the feedback of the slot's previous stream.
+    private boolean hasUnsavedStatistics = true;
+
     private long keepaliveNanos;
     private long heardNanos;
     private long checkedNanos;
@@ -49,7 +57,8 @@ public final class SlotStream implements ChangeStream {
         /// Throws if the slot or a publication is gone, or the session may no longer read them.
         void check();
 
-        void save(long confirmed, long sent);
+        /// @param report counts from the previous one
+        void save(long confirmed, long sent, SlotStatistics report);
 
         void release();
     }
@@ -63,7 +72,7 @@ public final class SlotStream implements ChangeStream {
         timeoutNanos = timeoutMillis * 1_000_000;
         sentTransactions = env.metrics().counter("quorate_sql_replication_transactions_sent_total");
         long now = env.clock().nanos();
-        savedNanos = now - SAVE_NANOS;
+        savedNanos = now - KEEPALIVE_NANOS;
         keepaliveNanos = now;
         checkedNanos = now;
         heardNanos = now;
@@ -109,7 +118,8 @@ public final class SlotStream implements ChangeStream {
 
     private void tendSlot(long now) {
         Cancellation.check();
-        if (confirmed > saved && now - savedNanos >= SAVE_NANOS) {
+        if ((confirmed > saved && now - savedNanos >= SAVE_NANOS)
+                || (hasUnsavedStatistics && now - savedNanos >= KEEPALIVE_NANOS)) {
             save();
         }
         if (now - checkedNanos >= KEEPALIVE_NANOS) {
@@ -131,7 +141,10 @@ public final class SlotStream implements ChangeStream {
 
     private ByteSlice data(Decoder.Message message) {
         hasSentSinceKeepalive = true;
+        hasUnsavedStatistics = true;
+        unsavedBytes += message.data().length();
         if (message.isCommit()) {
+            unsavedTransactions++;
             sentTransactions.increment();
         }
         ByteWriter out = new ByteWriter(message.data().length() + 1 + 3 * Long.BYTES);
@@ -169,6 +182,12 @@ public final class SlotStream implements ChangeStream {
             // After the kind come the written, flushed and applied positions.
             long flushed = message.getLong(1 + Long.BYTES);
             confirmed = Math.max(confirmed, Math.min(flushed, decoder.position()));
+            feedback =
+                    new SlotStatistics.Feedback(
+                            Math.min(message.getLong(1), decoder.position()),
+                            Math.min(message.getLong(1 + 2 * Long.BYTES), decoder.position()),
+                            Messages.microsOf(env.clock().wallMillis()));
+            hasUnsavedStatistics = true;
             isKeepaliveDue |= message.get(STATUS_BYTES - 1) != 0;
         } else if (message.isEmpty() || message.get(0) != 'h') {
             // 'h' is a physical standby's feedback on its snapshots.
@@ -177,7 +196,13 @@ public final class SlotStream implements ChangeStream {
     }
 
     private void save() {
-        owner.save(confirmed, decoder.position());
+        owner.save(
+                confirmed,
+                decoder.position(),
+                new SlotStatistics(unsavedTransactions, unsavedBytes, feedback));
+        unsavedTransactions = 0;
+        unsavedBytes = 0;
+        hasUnsavedStatistics = false;
         saved = confirmed;
         savedNanos = env.clock().nanos();
     }
@@ -185,7 +210,7 @@ public final class SlotStream implements ChangeStream {
     @Override
     public void close() {
         try {
-            if (confirmed > saved) {
+            if (confirmed > saved || unsavedBytes > 0) {
                 Cancellation.ignore(this::save);
             }
         } finally {

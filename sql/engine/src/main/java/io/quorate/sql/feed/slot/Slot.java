@@ -1,6 +1,7 @@
 package io.quorate.sql.feed.slot;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.Added;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.Codecs;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param confirmed the consumer has every transaction whose commit position is below this one
 /// @param sent how far its last stream had come when that was stored
 /// @param emptyUntil nothing is logged between `confirmed` and this position
+/// @param statistics null until it is read at cluster version 4
 public record Slot(
         String name,
         @Fixed long id,
@@ -27,7 +29,8 @@ public record Slot(
         State state,
         @Fixed long confirmed,
         @Fixed long sent,
-        @Fixed long emptyUntil) {
+        @Fixed long emptyUntil,
+        @Added(1) @Nullable SlotStatistics statistics) {
     public static final String PLUGIN = "pgoutput";
 
     private static final Codec<Slot> CODEC = Codecs.versioned(1, Slot.class);
@@ -84,12 +87,30 @@ public record Slot(
 
     public Slot in(State next) {
         return new Slot(
-                name, id, database, isTemporary, keepMillis, next, confirmed, sent, emptyUntil);
+                name,
+                id,
+                database,
+                isTemporary,
+                keepMillis,
+                next,
+                confirmed,
+                sent,
+                emptyUntil,
+                statistics);
     }
 
     Slot lostInRecovery() {
         return new Slot(
-                name, id, database, isTemporary, 0, State.LOST, confirmed, sent, emptyUntil);
+                name,
+                id,
+                database,
+                isTemporary,
+                0,
+                State.LOST,
+                confirmed,
+                sent,
+                emptyUntil,
+                statistics);
     }
 
     /// A confirmation is never taken back.
@@ -103,7 +124,8 @@ public record Slot(
                 state,
                 Math.max(confirmed, newConfirmed),
                 newSent,
-                emptyUntil);
+                emptyUntil,
+                statistics);
     }
 
     Slot withEmptyUntil(long position) {
@@ -116,7 +138,22 @@ public record Slot(
                 state,
                 confirmed,
                 sent,
-                Math.max(emptyUntil, position));
+                Math.max(emptyUntil, position),
+                statistics);
+    }
+
+    public Slot plus(SlotStatistics report) {
+        return new Slot(
+                name,
+                id,
+                database,
+                isTemporary,
+                keepMillis,
+                state,
+                confirmed,
+                sent,
+                emptyUntil,
+                statistics == null ? report : statistics.plus(report));
     }
 
     ByteSlice encode() {

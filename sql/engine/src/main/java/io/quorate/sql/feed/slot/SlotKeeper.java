@@ -7,8 +7,6 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.ddl.schema.CaptureSwitch;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.feed.log.ChangeLog;
-import io.quorate.sql.feed.log.LogReader;
-import io.quorate.sql.feed.log.LoggedTransaction;
 import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.model.TableLockMode;
@@ -17,6 +15,7 @@ import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,19 +25,18 @@ import org.slf4j.LoggerFactory;
 public final class SlotKeeper implements Graveyard {
     private static final Logger log = LoggerFactory.getLogger(SlotKeeper.class);
 
-    /// How many batches of the log a round reads for an idle slot.
-    private static final int BATCHES_MAX = 32;
-
     private final Graveyard others;
     private final SchemaManager schemas;
     private final SlotStore slots;
     private final ChangeLog changes;
+    private final SlotGauges gauges;
 
     public SlotKeeper(Graveyard others, SchemaManager schemas, SlotStore slots, ChangeLog changes) {
         this.others = others;
         this.schemas = schemas;
         this.slots = slots;
         this.changes = changes;
+        gauges = new SlotGauges(schemas.env());
     }
 
     @Override
@@ -49,9 +47,12 @@ public final class SlotKeeper implements Graveyard {
     @Override
     public Timestamp heldAt(long keptMillis) {
         Timestamp held = others.heldAt(keptMillis);
-        for (Slot found : slots.all()) {
-            Slot slot = tend(found);
-            if (slot != null && slot.state() != Slot.State.LOST) {
+        List<Slot> found = slots.all();
+        long now = found.isEmpty() ? 0 : changes.readable();
+        List<Slot> kept = found.stream().map(this::tend).filter(Objects::nonNull).toList();
+        gauges.update(kept, now);
+        for (Slot slot : kept) {
+            if (slot.state() != Slot.State.LOST) {
                 held = Timestamp.min(held, Lsn.snapshotOf(slot.restart()));
             }
         }
@@ -109,20 +110,8 @@ public final class SlotKeeper implements Graveyard {
     /// Only changes count against a slot: where nothing is logged it moves on without its consumer.
     private Slot advance(Slot slot) {
         long now = changes.readable();
-        LogReader reader = changes.reader(slot.database(), slot.restart(), slot::restart);
-        long empty = slot.restart();
-        for (int batches = 0; batches < BATCHES_MAX; batches++) {
-            List<LoggedTransaction> batch = reader.next(now);
-            if (batch == null) {
-                break;
-            }
-            if (!batch.isEmpty()) {
-                empty = Lsn.of(Lsn.millisOf(batch.getFirst().commitLsn()));
-                break;
-            }
-            empty = reader.position();
-        }
-        long emptyUntil = empty;
+        long emptyUntil =
+                changes.reader(slot.database(), slot.restart(), slot::restart).emptyUntil(now);
         Slot advanced =
                 slots.update(
                         slot,

@@ -67,7 +67,8 @@ public record SlotStore(NodeTransactions transactions) {
                             Slot.State.CREATING,
                             position,
                             position,
-                            0);
+                            0,
+                            null);
             transaction.put(key(name), slot.encode());
             return slot;
         });

@@ -84,6 +84,11 @@ public final class SessionBodies implements Bodies {
     }
 
     @Override
+    public void requireSessionTransaction() {
+        runner.requireSessionTransaction();
+    }
+
+    @Override
     public BodyRunner enterFunction(StatementContext caller, Volatility volatility) {
         return enter(
                 caller, volatility == Volatility.VOLATILE ? Body.Kind.VOLATILE : Body.Kind.READING);

@@ -11,6 +11,8 @@ import io.quorate.sql.feed.output.Decoder;
 import io.quorate.sql.feed.output.OutputOptions;
 import io.quorate.sql.feed.output.SlotStream;
 import io.quorate.sql.feed.slot.Slot;
+import io.quorate.sql.feed.slot.SlotPositions;
+import io.quorate.sql.feed.slot.SlotStatistics;
 import io.quorate.sql.internal.replication.ReplicationSession.Reply;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.session.service.Services;
@@ -112,7 +114,8 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
                         Long.toString(
                                 membership == null ? 0 : membership.map().id() & Long.MAX_VALUE),
                         1L,
-                        UnsignedText.formatLsn(services.changeLog().current()),
+                        UnsignedText.formatLsn(
+                                new SlotPositions(services.slots(), services.changeLog()).end()),
                         session.schema().database().name()),
                 null);
     }
@@ -273,8 +276,8 @@ public record ReplicationCommands(Services services, SessionScope session, Sessi
             }
 
             @Override
-            public void save(long confirmed, long sent) {
-                slots.confirm(slot, confirmed, sent);
+            public void save(long confirmed, long sent, SlotStatistics report) {
+                slots.confirm(slot, confirmed, sent, report);
             }
 
             @Override

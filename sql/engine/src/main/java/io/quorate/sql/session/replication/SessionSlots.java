@@ -11,12 +11,15 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.ddl.schema.CaptureSwitch;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.feed.log.CapturedChanges;
+import io.quorate.sql.feed.log.Entry;
 import io.quorate.sql.feed.log.Lsn;
 import io.quorate.sql.feed.output.Decoder;
 import io.quorate.sql.feed.output.OutputOptions;
 import io.quorate.sql.feed.output.RowFilters;
 import io.quorate.sql.feed.output.WantedPublications;
 import io.quorate.sql.feed.slot.Slot;
+import io.quorate.sql.feed.slot.SlotStatistics;
 import io.quorate.sql.feed.slot.SlotStore;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
@@ -24,6 +27,7 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.ActiveTransaction;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
@@ -219,14 +223,36 @@ public final class SessionSlots implements AutoCloseable {
     }
 
     /// Returns the position that is confirmed now.
-    long confirm(Slot slot, long confirmed, long sent) {
-        return store.update(slot, stored -> stored.requireValid().advanced(confirmed, sent))
+    long confirm(Slot slot, long confirmed, long sent, SlotStatistics report) {
+        boolean counts = ClusterFeature.REPLICATION_STATISTICS.isActive(services.env());
+        return store.update(
+                        slot,
+                        stored ->
+                                (counts ? stored.plus(report) : stored)
+                                        .requireValid()
+                                        .advanced(confirmed, sent))
                 .confirmed();
     }
 
+    /// See [CapturedChanges#emit]. Any role may do this.
+    long emit(Entry.Message message) {
+        ClusterFeature.LOGICAL_MESSAGES.require(services.env());
+        CapturedChanges captured = session.transactions().captured();
+        if (!message.isTransactional()) {
+            return effects.emitOnce(message, () -> captured.emit(message));
+        }
+        ActiveTransaction active = session.transactions().active();
+        if (active.isReadOnly() || active.readsPast() || active.readLagNanos() > 0) {
+            throw new QuorateException(
+                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                    "cannot emit a transactional message in a read-only transaction");
+        }
+        return captured.emit(message);
+    }
+
     /// Confirms what an SQL function has read since [#startOf].
-    void consume(Slot slot, long reached) {
-        consumed.add(slot, reached, confirm(slot, reached, reached));
+    void consume(Slot slot, long reached, SlotStatistics report) {
+        consumed.add(slot, reached, confirm(slot, reached, reached, report));
     }
 
     /// Where an SQL function begins to read.
@@ -255,7 +281,8 @@ public final class SessionSlots implements AutoCloseable {
                                 () -> services.slots().update(slot, Slot::requireValid).restart()),
                 new WantedPublications(publications(options), pastReplication()),
                 filters,
-                options.isBinary() ? null : session.format().withNames(ObjectNames.NONE));
+                options.isBinary() ? null : session.format().withNames(ObjectNames.NONE),
+                options.wantsMessages());
     }
 
     /// A slot keeps the catalog of its unconfirmed changes from garbage collection.

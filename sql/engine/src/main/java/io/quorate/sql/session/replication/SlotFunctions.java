@@ -1,14 +1,17 @@
 package io.quorate.sql.session.replication;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.feed.log.ChangeLog;
+import io.quorate.sql.feed.log.Entry;
 import io.quorate.sql.feed.output.Decoder;
 import io.quorate.sql.feed.output.OutputOptions;
 import io.quorate.sql.feed.slot.Slot;
+import io.quorate.sql.feed.slot.SlotStatistics;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -64,6 +67,17 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
         };
     }
 
+    /// `pg_logical_emit_message`, with text or bytes.
+    public long emit(@Nullable Object[] arguments) {
+        ByteSlice content =
+                arguments[2] instanceof ByteSlice bytes
+                        ? bytes
+                        : ByteSlice.utf8(String.valueOf(arguments[2]));
+        return slots.emit(
+                new Entry.Message(
+                        Boolean.TRUE.equals(arguments[0]), String.valueOf(arguments[1]), content));
+    }
+
     private static List<TypedDatum> position(String name, long lsn) {
         return List.of(new TypedDatum(SqlType.NAME, name), new TypedDatum(SqlType.PG_LSN, lsn));
     }
@@ -83,7 +97,7 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
                                         UnsignedText.formatLsn(target),
                                         UnsignedText.formatLsn(slot.confirmed())));
             }
-            return slots.confirm(slot, target, target);
+            return slots.confirm(slot, target, target, SlotStatistics.NONE);
         } finally {
             slots.release(name);
         }
@@ -106,6 +120,8 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
             List<List<TypedDatum>> rows = new ArrayList<>();
             long reached = decoder.position();
             int whole = 0;
+            long bytes = 0;
+            SlotStatistics report = SlotStatistics.NONE;
             while (reached < upTo
                     && whole < rowsMax
                     && (!decoder.isDrained() || decoder.fetch(limit))) {
@@ -113,15 +129,21 @@ public record SlotFunctions(ChangeLog log, SessionSlots slots) {
                 if (message != null) {
                     StatementMemory.pin(ROW_BYTES + message.data().length());
                     rows.add(row(message));
+                    bytes += message.data().length();
                 }
                 // A transaction that ends behind the position is left for the next call.
-                if (message != null && message.isCommit() && message.lsn() <= upTo) {
+                if (message != null && message.isLast() && message.lsn() <= upTo) {
                     whole = rows.size();
+                    report =
+                            new SlotStatistics(
+                                    report.transactions() + (message.isCommit() ? 1 : 0),
+                                    bytes,
+                                    null);
                 }
                 reached = Math.min(decoder.position(), upTo);
             }
             if (consumes) {
-                slots.consume(slot, reached);
+                slots.consume(slot, reached, report);
             }
             return rows.subList(0, whole);
         } finally {

@@ -13,4 +13,7 @@ public interface Bodies {
     /// @param caller of the utility statement
     /// @param mayEndTransaction false to refuse COMMIT and ROLLBACK even outside a transaction block
     BodyRunner enterProcedure(StatementContext caller, boolean mayEndTransaction);
+
+    /// For a built-in function that writes. See [StatementRunner#requireSessionTransaction].
+    void requireSessionTransaction();
 }

@@ -3,6 +3,7 @@ package io.quorate.sql.session.runner;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.feed.slot.SlotPositions;
 import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.SnapshotNames;
@@ -46,7 +47,9 @@ public final class CatalogCalls {
                                     session.format())
                             : null;
             case "inet_client_port" -> peer != null ? Long.valueOf(peer.getPort()) : null;
-            case "pg_current_wal_lsn" -> services.changeLog().current();
+            case "pg_current_wal_lsn" ->
+                    new SlotPositions(services.slots(), services.changeLog()).end();
+            case "pg_logical_emit_message" -> slots.emit(arguments);
             case "pg_create_logical_replication_slot",
                     "pg_drop_replication_slot",
                     "pg_replication_slot_advance",

@@ -342,6 +342,9 @@ record StatementCalls(
         if (function.equals("pg_sequence_last_value") && arguments[0] instanceof Long oid) {
             return functions.sequences().lastOfAnySession(schema, oid);
         }
+        if (function.equals("pg_logical_emit_message") && Boolean.TRUE.equals(arguments[0])) {
+            functions.bodies().get().requireSessionTransaction();
+        }
         return functions.catalog().call(function, arguments, schema, transaction);
     }
 }

@@ -156,6 +156,8 @@ final class SettingCatalog {
         // Consumers of logical replication read these before they start.
         readOnly("data_directory_mode", "0700");
         readOnly("max_replication_slots", Integer.toString(SlotStore.SLOTS_MAX));
+        // A slot is limited by max_slot_keep_time, not by size.
+        readOnly("max_slot_wal_keep_size", "-1");
         readOnly("max_wal_senders", Integer.toString(SlotStore.SLOTS_MAX));
         readOnly("wal_level", "logical");
         // There is no autovacuum. Monitoring queries read its settings all the same.

@@ -136,7 +136,8 @@ public final class Activity {
                 micros(now.sinceNanos(), nowNanos, nowMicros),
                 now.state(),
                 PasswordText.redacted(now.query()),
-                progress);
+                progress,
+                false);
     }
 
     private static long micros(@Nullable Long nanos, long nowNanos, long nowMicros) {

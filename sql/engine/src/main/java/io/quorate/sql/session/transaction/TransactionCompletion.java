@@ -126,7 +126,7 @@ public final class TransactionCompletion {
     }
 
     private void commitWithNotifications(InternalTransaction open) {
-        boolean writes = open.hasWrites();
+        boolean writes = open.hasWrites() || !captured.isEmpty();
         if (writes && block.isExplicit()) {
             client.beforeCommit();
         }

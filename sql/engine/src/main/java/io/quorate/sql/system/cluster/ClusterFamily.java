@@ -184,7 +184,7 @@ public final class ClusterFamily {
                     .set("state_change", session.changeMicros())
                     .set("state", session.state().toString())
                     .set("query", session.query())
-                    .set("backend_type", "client backend");
+                    .set("backend_type", session.isWalSender() ? "walsender" : "client backend");
             if (session.address() != null) {
                 row.set(
                                 "client_addr",

@@ -1,6 +1,7 @@
 package io.quorate.sql.feed.log;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.QuorateException;
@@ -116,6 +117,35 @@ public final class CapturedChanges {
             append(new Entry.Truncate(oids, cascades, restartsIdentity));
             changes++;
         }
+    }
+
+    /// Logs a message, also without a slot: one may be created before the commit. Returns its position, or for a
+    /// transactional one a lower bound, since positions follow the order of commits.
+    public long emit(Entry.Message message) {
+        if (message.isTransactional()) {
+            append(message);
+            changes++;
+            return log.positionBeforeCommit(transaction.get());
+        }
+        InternalTransaction own = log.beginWriter();
+        try {
+            CapturedChanges alone = new CapturedChanges(log, database, () -> own, memory);
+            alone.append(message);
+            Head head =
+                    new Head(
+                            own.start(),
+                            1,
+                            alone.chunks,
+                            Check.present(alone.tail, "it has an entry").toSlice());
+            return log.commitAlone(own, database, head);
+        } finally {
+            own.rollback();
+            memory.force(tail == null ? 0 : tail.length());
+        }
+    }
+
+    public boolean isEmpty() {
+        return tail == null;
     }
 
     void add(PublishedTable table, Entry change) {

@@ -1,6 +1,7 @@
 package io.quorate.sql.feed.log;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
@@ -44,6 +45,9 @@ public final class ChangeLog {
     private static final TransactionOptions READER =
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
+    private static final TransactionOptions WRITER =
+            new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0);
+
     private final Env env;
     private final NodeTransactions transactions;
     private final TimestampOracle oracle;
@@ -64,7 +68,8 @@ public final class ChangeLog {
         loggedBytes = env.metrics().counter("quorate_sql_change_log_written_bytes_total");
     }
 
-    void commit(
+    /// Returns the commit timestamp.
+    Timestamp commit(
             InternalTransaction transaction,
             long database,
             Head head,
@@ -80,15 +85,48 @@ public final class ChangeLog {
         Writer writer = take(now, head.start());
         try {
             transaction.overwrite(LogKeys.head(database, epoch, writer.id()), head.encode(), now);
-            giveBack(new Writer(writer.id(), commit.apply(LogKeys.deadlineOf(epoch))));
+            Timestamp committed = commit.apply(LogKeys.deadlineOf(epoch));
+            giveBack(new Writer(writer.id(), committed));
             loggedBytes.add(
                     (long) head.chunks() * CapturedChanges.CHUNK_BYTES + head.tail().length());
+            return committed;
         } catch (QuorateException error) {
             if (error.code() != ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
                 giveBack(writer);
             }
             throw error;
         }
+    }
+
+    InternalTransaction beginWriter() {
+        return transactions.begin(WRITER);
+    }
+
+    /// Commits a transaction of [#beginWriter], and returns its end position.
+    long commitAlone(InternalTransaction writer, long database, Head head) {
+        Timestamp committed;
+        try {
+            committed = commit(writer, database, head, writer::commit);
+        } catch (QuorateException error) {
+            // The client's own transaction is not in doubt.
+            throw error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN
+                    ? new QuorateException(
+                            ErrorCode.CANNOT_CONNECT_NOW,
+                            "the change log does not answer, and may or may not have the message",
+                            error)
+                    : error;
+        }
+        // Positions are known once their millisecond is over.
+        var _ = current();
+        return committedIn(database, Lsn.millisOfCommit(committed)).stream()
+                .filter(each -> each.start().equals(head.start()))
+                .findAny()
+                .orElseThrow()
+                .endLsn();
+    }
+
+    long positionBeforeCommit(InternalTransaction open) {
+        return Lsn.of(Timestamp.max(open.start(), oracle.lastSeen()).millis());
     }
 
     private Writer take(Timestamp now, Timestamp start) {
@@ -127,6 +165,51 @@ public final class ChangeLog {
     /// @param restart asked if garbage collection has passed the reader: the position before which nothing is needed
     public LogReader reader(long database, long from, LongSupplier restart) {
         return new LogReader(transactions, database, from, restart);
+    }
+
+    /// The end of a database's last transaction between two positions; `from` if there is none. A binary search over time.
+    ///
+    /// @param limit [readable][#readable]
+    public long endOfLast(long database, long from, long limit) {
+        long emptyFromMillis = Lsn.millisOf(limit);
+        Long any = anyCommitMillis(database, Lsn.millisOf(from), emptyFromMillis);
+        if (any == null) {
+            return from;
+        }
+        long lastMillis = any;
+        while (lastMillis + 1 < emptyFromMillis) {
+            long middle = (lastMillis + 1 + emptyFromMillis) / 2;
+            Long later = anyCommitMillis(database, middle, emptyFromMillis);
+            if (later == null) {
+                emptyFromMillis = middle;
+            } else {
+                lastMillis = later;
+            }
+        }
+        return Math.max(from, committedIn(database, lastMillis).getLast().endLsn());
+    }
+
+    private @Nullable Long anyCommitMillis(long database, long fromMillis, long untilMillis) {
+        VersionQuery query =
+                fromMillis < untilMillis
+                        ? LogReader.queryOf(database, fromMillis, untilMillis, 1)
+                        : null;
+        while (query != null) {
+            Cancellation.check();
+            VersionQuery.Result result = transactions.export(query);
+            VersionPage.Cursor found = result.page().cursor();
+            if (found.next()) {
+                return Lsn.millisOfCommit(found.commit());
+            }
+            query = result.rest();
+        }
+        return null;
+    }
+
+    private List<LoggedTransaction> committedIn(long database, long millis) {
+        return Check.present(
+                reader(database, Lsn.of(millis), () -> 0).next(Lsn.of(millis + 1)),
+                "a millisecond is one batch");
     }
 
     /// The keys that no reader at or after the safe point needs, and that nobody writes any more.

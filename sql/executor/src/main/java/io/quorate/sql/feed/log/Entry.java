@@ -24,8 +24,17 @@ public sealed interface Entry {
     record Truncate(List<Long> tables, boolean cascades, boolean restartsIdentity)
             implements Entry {}
 
+    /// Of `pg_logical_emit_message`. One that is not transactional is the only entry of its transaction.
+    record Message(boolean isTransactional, String prefix, ByteSlice content) implements Entry {}
+
     default void write(ByteWriter out) {
         switch (this) {
+            case Message(boolean isTransactional, String prefix, ByteSlice content) -> {
+                out.putByte('M');
+                out.putBoolean(isTransactional);
+                out.putString(prefix);
+                out.putBytes(content);
+            }
             case Described(long table, ByteSlice layout) -> write('L', table, layout, out);
             case Insert(long table, ByteSlice row) -> write('I', table, row, out);
             case Delete(long table, ByteSlice oldRow) -> write('D', table, oldRow, out);
@@ -54,6 +63,9 @@ public sealed interface Entry {
 
     static Entry read(ByteReader in) {
         int kind = in.getByte();
+        if (kind == 'M') {
+            return new Message(in.getBoolean(), in.getString(), in.getBytes());
+        }
         if (kind == 'T') {
             List<Long> tables = new ArrayList<>();
             for (int left = in.getCount(); left > 0; left--) {

@@ -99,8 +99,19 @@ public final class LogReader {
         return null;
     }
 
-    /// Null if it is too much.
-    private @Nullable List<Version> read(long fromMillis, long untilMillis) {
+    /// The position up to which nothing is logged: the millisecond of the next transaction, or else `limit`. The reader
+    /// cannot be used afterwards.
+    public long emptyUntil(long limit) {
+        for (List<LoggedTransaction> batch = next(limit); batch != null; batch = next(limit)) {
+            if (!batch.isEmpty()) {
+                return Lsn.of(Lsn.millisOf(batch.getFirst().commitLsn()));
+            }
+        }
+        return limit;
+    }
+
+    /// Asks for the heads that were committed in a span of time.
+    static VersionQuery queryOf(long database, long fromMillis, long untilMillis, int pageBytes) {
         KeyRange heads =
                 new KeyRange(
                         LogKeys.head(database, LogKeys.epochOf(fromMillis), 0),
@@ -108,13 +119,13 @@ public final class LogReader {
                                 database,
                                 LogKeys.epochOf(untilMillis) + LogKeys.EPOCHS_AHEAD_MAX + 1,
                                 0));
-        VersionQuery query =
-                new VersionQuery(
-                        heads,
-                        Timestamp.of(fromMillis, 0),
-                        Timestamp.of(untilMillis, 0),
-                        false,
-                        PAGE_BYTES);
+        return new VersionQuery(
+                heads, Timestamp.of(fromMillis, 0), Timestamp.of(untilMillis, 0), false, pageBytes);
+    }
+
+    /// Null if it is too much.
+    private @Nullable List<Version> read(long fromMillis, long untilMillis) {
+        VersionQuery query = queryOf(database, fromMillis, untilMillis, PAGE_BYTES);
         List<Version> versions = new ArrayList<>();
         batchBytes = 0;
         while (query != null) {

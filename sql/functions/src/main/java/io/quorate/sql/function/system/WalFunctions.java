@@ -13,6 +13,7 @@ final class WalFunctions {
                     "pg_drop_replication_slot",
                     "pg_get_publication_tables",
                     "pg_get_replica_identity_index",
+                    "pg_logical_emit_message",
                     "pg_logical_slot_get_binary_changes",
                     "pg_logical_slot_get_changes",
                     "pg_logical_slot_peek_binary_changes",

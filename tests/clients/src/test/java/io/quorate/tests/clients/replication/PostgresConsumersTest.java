@@ -83,6 +83,7 @@ class PostgresConsumersTest {
                         "'roots'",
                         "'inserts, filtered'",
                         "'of_schema'",
+                        "'everything', 'messages', 'true'",
                         "'plain', 'binary', 'true'")) {
             String query =
                     "SELECT encode(data, 'hex') FROM pg_logical_slot_peek_binary_changes('compared', NULL, NULL, 'proto_version', '1', 'publication_names', %s)"

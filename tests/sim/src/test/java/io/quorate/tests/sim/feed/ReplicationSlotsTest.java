@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
@@ -31,6 +32,10 @@ class ReplicationSlotsTest {
             SELECT coalesce(string_agg(chr(get_byte(data, 0)), ''), '')
             FROM pg_logical_slot_peek_binary_changes('s', NULL, NULL, 'proto_version', '1', 'publication_names', 'p')\
             """;
+    private static final String TAKE_MESSAGES =
+            KINDS.replace("peek", "get").replace("'p')", "'p', 'messages', 'on')");
+    private static final String LAG_BYTES =
+            "SELECT (pg_current_wal_lsn() - confirmed_flush_lsn)::bigint FROM pg_replication_slots";
 
     private final SimWorld world = new SimWorld(1);
     private final SimRandom random = world.random("test");
@@ -234,14 +239,21 @@ class ReplicationSlotsTest {
                     assertThat(run(STATUS))
                             .as("time without changes does not count")
                             .isEqualTo("reserved");
+                    assertThat(run(LAG_BYTES)).isEqualTo(0L);
+                    assertThat(gauge("slot_lag_seconds")).isZero();
 
                     run("INSERT INTO t VALUES (repeat('x', 100000))", "DROP TABLE t");
                     sleep(5);
                     assertThat(run(KINDS)).isEqualTo("BRIC");
                     assertThat(hasKeys("rc")).isTrue();
+                    assertThat((Long) run(LAG_BYTES)).isPositive();
+                    assertThat(gauge("slot_lag_seconds")).isBetween(3L, 6L);
+                    assertThat(gauge("slot_keep_time_used_percent")).isBetween(37L, 87L);
+                    assertThat(gauge("slots_lost")).isZero();
 
                     sleep(8);
                     assertThat(run(STATUS)).isEqualTo("lost");
+                    assertThat(gauge("slots_lost")).isOne();
                     gateways.call(
                             random,
                             (_, sql) ->
@@ -291,6 +303,107 @@ class ReplicationSlotsTest {
             }
             return kinds.toString();
         }
+    }
+
+    @Test
+    void messagesArriveOnceWithOrBesideTheirTransaction() {
+        world.run(world.env(), this::emitMessages);
+    }
+
+    private void emitMessages() {
+        String inside = "pg_logical_emit_message(true, 'p', 'text')";
+        String beside = "pg_logical_emit_message(false, 'p', repeat('x', 100000)::bytea)";
+        run("CREATE TABLE t (v pg_lsn)", "CREATE PUBLICATION p FOR TABLE t", "CREATE ROLE ann");
+        run("BEGIN", "SELECT " + inside, CREATE, "COMMIT");
+        assertThat(run(KINDS)).as("not asked for").isEqualTo("");
+        assertThat(run(TAKE_MESSAGES)).isEqualTo("BMC");
+        for (String level : List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")) {
+            run(
+                    "SET ROLE ann",
+                    "BEGIN ISOLATION LEVEL " + level,
+                    "SELECT " + inside,
+                    "SAVEPOINT s",
+                    "SELECT " + inside + ", " + beside,
+                    "ROLLBACK TO s",
+                    "COMMIT");
+            assertThat(run(TAKE_MESSAGES)).as(level).isEqualTo("M" + "BMC");
+        }
+        // The second call makes the statement run again, in the session's transaction.
+        run("INSERT INTO t SELECT greatest(%s, %s)".formatted(beside, inside));
+        run("PREPARE q(pg_lsn) AS SELECT $1", "EXECUTE q(" + inside + ")", "SELECT " + inside);
+        assertThat(run(TAKE_MESSAGES)).isEqualTo("M" + "BMRIC" + "BMC" + "BMC");
+
+        Object first = run("BEGIN READ ONLY", "SELECT " + beside + "::text");
+        assertThat(run("SELECT " + beside)).isEqualTo(run("SELECT pg_current_wal_lsn()"));
+        assertThat(run(TAKE_MESSAGES.replace("'s', NULL", "'s', '" + first + "'"))).isEqualTo("M");
+        assertThat(run(TAKE_MESSAGES)).isEqualTo("M");
+        assertThat(after("SET TRANSACTION READ ONLY; SELECT " + inside)).isEqualTo("25006");
+        assertThat(
+                        run(
+                                "SELECT total_txns || ' ' || total_bytes / 100000 FROM pg_stat_replication_slots"))
+                .isEqualTo("7 6");
+        assertThat(run("SHOW max_slot_wal_keep_size")).isEqualTo("-1");
+    }
+
+    @Test
+    void theViewsShowHowFarAConsumerIsBehind() {
+        world.run(
+                world.env(),
+                () -> {
+                    run("CREATE TABLE t (v int)", "CREATE PUBLICATION p FOR TABLE t", CREATE);
+                    gateways.call(
+                            random,
+                            (node, _) -> {
+                                try (ReplicationSession session = gateways.replicate(node)) {
+                                    return session.attend(() -> fallBehindAndCatchUp(session));
+                                }
+                            });
+                });
+    }
+
+    private boolean fallBehindAndCatchUp(ReplicationSession session) {
+        String view =
+                """
+                SELECT concat_ws(' ', backend_type, write_lag > '1s', flush_lag > '1s', replay_lag > '1s', reply_time > now() - interval '5s',
+                    replay_lsn = pg_current_wal_lsn(), total_txns)
+                FROM pg_stat_replication JOIN pg_stat_activity USING (pid), pg_stat_replication_slots
+                """;
+        try (ChangeStream stream =
+                session
+                        .runCommand(
+                                "START_REPLICATION SLOT s LOGICAL 0/0 (proto_version '1', publication_names 'p')")
+                        .stream()) {
+            long end = (Long) run("INSERT INTO t VALUES (1)", "SELECT pg_current_wal_lsn()");
+            readForTwoSeconds(stream);
+            assertThat(run(view)).isEqualTo("walsender t t t f 1");
+            reply(stream, end, 0);
+            assertThat(run(view)).isEqualTo("walsender f t t t f 1");
+            reply(stream, end, end);
+            assertThat(run(view)).isEqualTo("walsender f f f t t 1");
+        }
+        return true;
+    }
+
+    private void reply(ChangeStream stream, long written, long flushed) {
+        ByteWriter status = new ByteWriter();
+        status.putByte('r');
+        List.of(written, flushed, 0L, 0L).forEach(status::putLong);
+        status.putBoolean(false);
+        stream.receive(status.toSlice());
+        readForTwoSeconds(stream);
+    }
+
+    private void readForTwoSeconds(ChangeStream stream) {
+        long untilNanos = world.env().clock().nanos() + Duration.ofSeconds(2).toNanos();
+        while (world.env().clock().nanos() < untilNanos) {
+            if (stream.next() == null) {
+                world.env().tasks().sleepNanos(stream.pauseNanos());
+            }
+        }
+    }
+
+    private long gauge(String name) {
+        return gateways.highest("quorate_sql_replication_" + name);
     }
 
     private boolean hasKeys(String prefix) {

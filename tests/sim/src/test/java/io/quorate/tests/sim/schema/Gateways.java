@@ -71,6 +71,14 @@ public final class Gateways {
         return cluster.everCounted(metric);
     }
 
+    /// The highest value of a gauge on any node.
+    public long highest(String gauge) {
+        return Cluster.NODES.stream()
+                .mapToLong(node -> cluster.node(node).env().metrics().snapshot().get(gauge))
+                .max()
+                .orElseThrow();
+    }
+
     public ReplicationSession replicate(Cluster.Node node) {
         return engines.replicate(node);
     }
