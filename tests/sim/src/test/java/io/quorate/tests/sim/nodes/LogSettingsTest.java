@@ -6,11 +6,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.internal.LogText;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.schema.Scenario;
 import io.quorate.tests.sim.schema.Scenario.Connection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.slf4j.LoggerFactory;
 
 /// The cluster settings for logging, and the audit log of DDL.
@@ -166,6 +169,27 @@ final class LogSettingsTest {
                 .containsExactlyInAnyOrder(
                         client.query("SELECT rolname FROM pg_roles WHERE rolname LIKE 'r%'")
                                 .split(" ", -1));
+    }
+
+    /// Cuts the gateway off ever later in a commit, until that leaves the outcome open.
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void aCommitOfUnknownOutcomeIsNotLoggedAsRolledBack() {
+        String answer = "";
+        for (int step = 0; !answer.equals("ERROR 08007"); step++) {
+            assertThat(step).isLessThan(40);
+            take();
+            client.run("BEGIN; CREATE ROLE r" + step);
+            Promise<String> commit = client.start("COMMIT");
+            scenario.world.runFor(Duration.ofMillis(step));
+            scenario.world
+                    .network()
+                    .partition(List.of(new NodeId(2)), List.of(new NodeId(1), new NodeId(3)));
+            answer = scenario.within(Duration.ofMinutes(5), commit);
+            scenario.world.network().heal();
+            scenario.world.runFor(Duration.ofSeconds(10));
+        }
+        assertThat(take()).singleElement().asString().endsWith(": unknown");
     }
 
     /// Each statement since the last call, with its outcome.
