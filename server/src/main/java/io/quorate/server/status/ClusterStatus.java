@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nodes each by column name, in the order of the columns
 public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
     private static final String CLUSTER_VERSION = "cluster_version";
+    private static final String UPGRADE_HELD = "upgrade_held";
     private static final String PROBLEMS = "problems";
     private static final String BYTES = "_bytes";
     private static final Set<String> FAILED = Set.of("unreachable", "dead", "stalled");
@@ -103,6 +104,7 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
         all.put("under_replicated", sum("under_replicated"));
         all.put("unavailable", sum("unavailable"));
         all.put(CLUSTER_VERSION, nodes.getFirst().get(CLUSTER_VERSION));
+        all.put(UPGRADE_HELD, isUpgradeHeld());
         all.put(PROBLEMS, problems());
         all.put("nodes", nodes);
         return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(all);
@@ -115,7 +117,9 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
             table.add(new StringBuilder());
         }
         for (String column : nodes.getFirst().keySet()) {
-            if (column.equals(CLUSTER_VERSION) || column.equals(PROBLEMS)) {
+            if (column.equals(CLUSTER_VERSION)
+                    || column.equals(PROBLEMS)
+                    || (column.equals(UPGRADE_HELD) && !isUpgradeHeld())) {
                 continue;
             }
             List<String> cells = new ArrayList<>(List.of(column.replace(BYTES, "")));
@@ -131,6 +135,9 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
                 "%d of %d members live, cluster version %s"
                         .formatted(
                                 live(), liveness().size(), nodes.getFirst().get(CLUSTER_VERSION)));
+        if (isUpgradeHeld()) {
+            lines.add("upgrade held: confirm it with ADMIN UPGRADE CLUSTER");
+        }
         return lines;
     }
 
@@ -161,6 +168,11 @@ public record ClusterStatus(List<Map<String, @Nullable Object>> nodes) {
             return bytes < 10L << 30 ? (bytes >> 20) + "MiB" : (bytes >> 30) + "GiB";
         }
         return value == null ? "" : value.toString();
+    }
+
+    private boolean isUpgradeHeld() {
+        return nodes.stream()
+                .anyMatch(row -> row.get(UPGRADE_HELD) instanceof Boolean isHeld && isHeld);
     }
 
     private String label() {

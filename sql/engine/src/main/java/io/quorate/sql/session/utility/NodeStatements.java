@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// SHOW NODES and ALTER NODE.
@@ -62,6 +63,7 @@ final class NodeStatements {
                     OutputColumn.computed("round_trip_ms", SqlType.FLOAT8),
                     OutputColumn.computed("broken_links", SqlType.TEXT),
                     OutputColumn.computed("avoided_for", SqlType.TEXT),
+                    OutputColumn.computed("upgrade_held", SqlType.BOOL),
                     OutputColumn.computed("problems", SqlType.TEXT));
 
     private static final long CALL_NANOS = 10_000_000_000L;
@@ -88,7 +90,9 @@ final class NodeStatements {
         ClusterClock clock = ClusterClock.of(meta);
         Map<NodeId, ClusterClock.Offsets> clocks = clock == null ? Map.of() : clock.offsets();
         List<@Nullable Object[]> rows = new ArrayList<>();
-        for (NodeHealth health : membership.health()) {
+        List<NodeHealth> nodes = membership.health();
+        Set<NodeId> holders = upgradeHolders(nodes);
+        for (NodeHealth health : nodes) {
             NodeStatus status = health.status();
             NodeRecord node = status.node();
             boolean answers = health.state().isAnswering();
@@ -134,11 +138,22 @@ final class NodeStatements {
                         roundTripMicros == null ? null : roundTripMicros / 1000.0,
                         disconnected.isEmpty() ? null : String.join(",", disconnected),
                         handicap == null ? null : handicap.label(),
+                        answers ? holders.contains(node.id()) : null,
                         problems.isEmpty() ? null : String.join("; ", problems)
                     });
         }
         Cancellation.check();
         return new UtilityResult.Rows(rows, "SHOW");
+    }
+
+    private Set<NodeId> upgradeHolders(List<NodeHealth> nodes) {
+        ClusterUpgrade upgrade = ClusterUpgrade.of(meta);
+        List<NodeId> answering =
+                nodes.stream()
+                        .filter(health -> health.state().isAnswering())
+                        .map(health -> health.status().node().id())
+                        .toList();
+        return upgrade == null ? Set.of() : upgrade.holdersAmong(answering);
     }
 
     /// Returns once the node has begun. Needs no majority.

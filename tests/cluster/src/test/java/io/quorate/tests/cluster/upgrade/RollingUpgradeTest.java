@@ -126,6 +126,7 @@ final class RollingUpgradeTest {
             throws Exception {
         int from = release.clusterVersion();
         restart(1, NEW, "--hold-version", "" + from);
+        assertThat(status()).contains("upgrade held");
         assertThat(confirm()).as("with an old node").isEqualTo("55000");
         restart(3, NEW, "--hold-version", "" + from);
         serves(traffic, workload, from, VersionRange.SUPPORTED.newest(), from);
@@ -140,10 +141,16 @@ final class RollingUpgradeTest {
             restart(node, NEW);
         }
         assertThat(nodes(cluster.url(2), "cluster_version")).containsOnly("" + from);
+        assertThat(nodes(cluster.url(2), "upgrade_held")).containsExactly("t", "f", "t");
         assertThat(confirm()).isEmpty();
+        assertThat(status()).doesNotContain("held");
 
         // A service file may keep the option for good.
         rebuild(1, NEW, "--hold-version", "" + from);
+    }
+
+    private String status() {
+        return GrowingCluster.command("status", "--url", cluster.url(2));
     }
 
     /// The SQLSTATE of a refusal, or an empty text.

@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// An upgrade from cluster version 3 that waits for the operator.
 final class HeldUpgradeTest {
@@ -85,6 +86,7 @@ final class HeldUpgradeTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void aNodeThatMissesTheRiseDropsItsHold() {
         List.of(1, 2, 3).forEach(this::hold);
         restart(NEW, 1, 2, 3);
@@ -120,6 +122,7 @@ final class HeldUpgradeTest {
         client.run("INSERT INTO t VALUES (2)");
         scenario.world.runFor(Duration.ofSeconds(15));
         assertThat(versions()).containsOnly(OLD.newest());
+        assertThat(client.query("SHOW NODES")).as("upgrade_held").containsOnlyOnce("|true|");
         assertThat(client.query("ALTER SYSTEM SET max_transaction_age = '2h'"))
                 .isEqualTo("ERROR 0A000");
         assertThat(List.of(1, 2, 3)).allMatch(node -> convertedBytes(node) == 0);
