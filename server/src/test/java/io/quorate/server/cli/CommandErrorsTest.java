@@ -77,7 +77,8 @@ final class CommandErrorsTest {
                 .contains("different clusters");
         assertThat(error("start --data DIR/new --check-replicas-every 5"))
                 .contains("--check-replicas-every is off or");
-assertThat(error("start --data DIR/new --disk-stall-timeout 0s")).contains("--disk-stall-timeout is off or");
+        assertThat(error("start --data DIR/new --disk-stall-timeout 0s"))
+                .contains("--disk-stall-timeout is off or");
     }
 
     private void createLog(String name, int number, long clusterId) throws IOException {

@@ -27,7 +27,9 @@ class OverloadSimTest {
             long elections = elections(loaded);
 
             loaded.load(80);
-            assertThat(loaded.commitsPerSecond(20)).isGreaterThan(0.8 * saturated);
+            // Commits come in bursts of up to five seconds of work, so the window must be far
+            // longer.
+            assertThat(loaded.commitsPerSecond(60)).isGreaterThan(0.8 * saturated);
             assertThat(elections(loaded)).as("elections").isLessThanOrEqualTo(elections);
         }
     }
