@@ -86,6 +86,23 @@ final class SchemaLeaseTest {
         assertThat(leases.maxCommit(pin)).isEqualTo(Timestamp.ZERO);
     }
 
+    @Test
+    void cachedPlansOutlastALapsedLease() {
+        LoneNode node = new LoneNode();
+        try (Session session = open(node.engine(new LeaseBook(node), new Planner()))) {
+            run(session, "CREATE TABLE a (id int PRIMARY KEY)");
+            session.prepare("TABLE a", new int[0]);
+            long plans = node.plansMade();
+
+            node.next();
+            session.prepare("TABLE a", new int[0]);
+            node.next();
+            session.prepare(session.parseScript("TABLE a").getFirst());
+
+            assertThat(node.plansMade()).isEqualTo(plans);
+        }
+    }
+
     /// Starts a thread, and returns once it is in that state or has ended.
     private static Thread runUntil(Thread.State state, Runnable body) {
         Thread thread = Thread.ofPlatform().start(body);

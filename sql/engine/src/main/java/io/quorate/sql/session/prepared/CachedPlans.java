@@ -56,7 +56,6 @@ public final class CachedPlans {
         if ((isPrivate
                         ? schema.catalog() != schemas.catalog()
                         : schema != schemas.catalog().schema(schema.databaseOid()))
-                || !schemas.leases().isLeased(schema.catalog())
                 || session.stages() != StageChoice.AUTO
                 || !session.disabledRules().isEmpty()) {
             return null;
@@ -90,6 +89,22 @@ public final class CachedPlans {
 
     /// The only statement of a text; null if its plan is not known.
     public @Nullable List<ScriptStatement> findScript(String sql) {
+        List<ScriptStatement> script = lookUpScript(sql);
+        return script != null && renewLease() ? lookUpScript(sql) : script;
+    }
+
+    /// Renews a lapsed schema lease, as planning would, and returns whether it had lapsed. The schema may then be another.
+    /// Called only after a hit: a statement without a plan, such as ROLLBACK, must work without other nodes.
+    private boolean renewLease() {
+        if (schemas.leases().isLeased(schemas.catalog())) {
+            return false;
+        }
+        session.transactions().block().requireUsable();
+        session.refreshSchema();
+        return true;
+    }
+
+    private @Nullable List<ScriptStatement> lookUpScript(String sql) {
         PlanSpace space = space();
         if (space == null) {
             return null;
@@ -116,6 +131,11 @@ public final class CachedPlans {
 
     /// @param declared the type OIDs of the parameters, 0 where the statement decides
     public @Nullable StatementHandle find(String sql, int[] declared) {
+        StatementHandle handle = lookUp(sql, declared);
+        return handle != null && renewLease() ? lookUp(sql, declared) : handle;
+    }
+
+    private @Nullable StatementHandle lookUp(String sql, int[] declared) {
         PlanSpace space = space();
         return space == null ? null : find(space, sql, declared);
     }
