@@ -71,6 +71,8 @@ public enum ClusterFeature {
     SCHEMA_RESTORES(4, "a record of a dropped schema or database"),
     LOGICAL_MESSAGES(4, "pg_logical_emit_message"),
     REPLICATION_STATISTICS(4, "a report on a replication connection"),
+    USAGE_COUNTERS(4, "a usage counter"),
+    TRANSACTION_SNAPSHOTS(4, "a snapshot of transaction ids"),
     ;
 
     private final int since;

@@ -50,6 +50,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
+import io.quorate.sql.ddl.statistics.ClusterUsage;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.ddl.statistics.TableSampler;
 import io.quorate.sql.exec.RowClosures;
@@ -99,6 +100,7 @@ import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.WaitGraph;
 import io.quorate.txn.internal.NodeTransactions;
 import java.util.List;
 import java.util.Map;
@@ -284,6 +286,8 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         Sequences sequences = new Sequences(env, transactions);
         ClusterSessions clusterSessions = new ClusterSessions(env, meta::nodes, new OwnSessions());
         Binder binder = new Binder(functions);
+        ClusterUsage usage = new ClusterUsage(schemas, transactions, meta::nodes, locks::isHost);
+        transactions.waitGraph().reportVictims(this::countDeadlock);
         services =
                 new Services(
                         env,
@@ -302,7 +306,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                                         transactions,
                                         functions,
                                         TableSampler.Limits.STANDARD),
-                                meta::nodes,
+                                usage,
                                 locks::isHost,
                                 schemas,
                                 (table, schema) ->
@@ -310,6 +314,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                                                 table,
                                                 new BindContext(
                                                         schema, List.of(), SessionFormat.DEFAULT))),
+                        usage,
                         binder,
                         planner,
                         new PlanCache(limits.heap()),
@@ -352,6 +357,13 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
                         this::changeSchema,
                         new DrivenJobs(env, jobs, meta::nodes, processors));
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
+    }
+
+    private void countDeadlock(WaitGraph.Waiter victim) {
+        SqlSession session = sessions.get(victim.session());
+        if (session != null) {
+            services.usage().countDeadlock(session.activity().database());
+        }
     }
 
     private final class OwnSessions implements ClusterSessions.Own {
@@ -524,6 +536,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
         services.locks().start();
         schemas.start();
         services.sequences().start();
+        services.usage().start();
         services.statistics().start();
         delegates.start();
         jobs().schedule(
@@ -709,6 +722,7 @@ public final class QuorateSql implements SqlEngine, LoginLog.Source, AutoCloseab
     @Override
     public void close() {
         delegates.close();
+        services.usage().stop();
         services.jobs().stop();
         services.plans().budget().close();
         services.notifications().stop();

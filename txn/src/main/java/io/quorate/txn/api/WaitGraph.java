@@ -4,6 +4,7 @@ import io.quorate.common.codec.Fixed;
 import io.quorate.common.codec.Tag;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The cluster's deadlock detector, for waits other than those for row locks. Transactions report their own.
@@ -30,6 +31,9 @@ public interface WaitGraph {
 
     /// Tells how to find the session of a transaction that waits for a row lock. Called on the waiting thread.
     void identifyWaiters(Function<Timestamp, Waiter> waiterOf);
+
+    /// Names a listener for this node's victims of deadlocks, except for commits that give way by design. Called on the waiting thread.
+    default void reportVictims(Consumer<Waiter> listener) {}
 
     /// Replaces what `waiter` waits for. It is forgotten unless repeated within `ttlMillis`.
     Verdict waits(Waiter waiter, List<Blocker> blockers, long ttlMillis);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ public final class DetectorNode implements WaitGraph {
 
     private volatile Function<Timestamp, Waiter> waiterOf = Waiter::of;
 
+    private volatile Consumer<Waiter> victims = _ -> {};
     private volatile long recentUntilNanos;
 
     private record Reported(Contender contender, List<Timestamp> holders) {}
@@ -67,6 +69,9 @@ public final class DetectorNode implements WaitGraph {
                 instanceof Verdict.Deadlock(List<Waiter> cycle)) {
             rowWaits.remove(transaction);
             recentUntilNanos = env.clock().nanos() + RECENT_NANOS;
+            if (!yields) {
+                victims.accept(contender.waiter());
+            }
             return cycle.stream().flatMap(each -> each.transactions().stream().limit(1)).toList();
         }
         return List.of();
@@ -91,7 +96,16 @@ public final class DetectorNode implements WaitGraph {
 
     @Override
     public Verdict waits(Waiter waiter, List<Blocker> blockers, long ttlMillis) {
-        return ask(new DetectorRequest.Waits(Contender.of(waiter), blockers, ttlMillis));
+        Verdict verdict = ask(new DetectorRequest.Waits(Contender.of(waiter), blockers, ttlMillis));
+        if (verdict instanceof Verdict.Deadlock) {
+            victims.accept(waiter);
+        }
+        return verdict;
+    }
+
+    @Override
+    public void reportVictims(Consumer<Waiter> listener) {
+        victims = listener;
     }
 
     @Override

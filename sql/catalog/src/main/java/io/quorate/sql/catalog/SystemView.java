@@ -3,10 +3,12 @@ package io.quorate.sql.catalog;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.part.RelationColumn;
 import io.quorate.sql.catalog.part.SequencePosition;
+import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ public record SystemView(
     /// @param prepared the session's, as `settings`
     /// @param sessions those of the cluster
     /// @param activity the sessions with their locks
+    /// @param usage the counters of a database's tables, or for [Catalog#SHARED] those of all databases
     /// @param nowMicros when the transaction began; microseconds since 2000-01-01 UTC
     public record SystemContext(
             Schema schema,
@@ -52,6 +55,7 @@ public record SystemView(
             Supplier<List<SessionActivity>> sessions,
             Supplier<ClusterActivity> activity,
             Function<SequenceDescriptor, SequencePosition> positions,
+            LongFunction<UsageTotals> usage,
             long nowMicros,
             Supplier<List<String>> searchPath,
             Supplier<SessionFormat> format) {}

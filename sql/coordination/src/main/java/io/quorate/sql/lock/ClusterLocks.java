@@ -14,6 +14,7 @@ import io.quorate.sql.lock.node.LockClient;
 import io.quorate.sql.lock.rpc.LockSync;
 import io.quorate.sql.lock.rpc.LockSync.Reply;
 import io.quorate.sql.lock.rpc.LockWire;
+import io.quorate.sql.lock.xid.ClusterIds;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.Timestamp;
@@ -51,6 +52,7 @@ public final class ClusterLocks {
     private final LockAuthority authority;
     private final Part tables;
     private final Part advisory;
+    private final ClusterIds ids;
     private final Map<Integer, SessionLocks> sessions = new ConcurrentSkipListMap<>();
 
     /// The grants that came before the node's last timestamp.
@@ -67,6 +69,7 @@ public final class ClusterLocks {
         authority = replicated != null ? replicated : new SingleNodeAuthority(env.node(), oracle);
         tables = newPart(LockSpace.TABLES);
         advisory = newPart(LockSpace.ADVISORY);
+        ids = new ClusterIds(env, oracle, authority, tables.host(), tables.client());
         env.network().serve(LockWire.SYNC, (from, sync) -> host(sync.space()).handle(from, sync));
         env.network().serve(LockWire.BLOCKERS, (_, question) -> blockersHere(question));
         env.network().serve(LockWire.LIST, (_, _) -> listHere());
@@ -174,6 +177,10 @@ public final class ClusterLocks {
 
     Env env() {
         return env;
+    }
+
+    ClusterIds ids() {
+        return ids;
     }
 
     TimestampOracle oracle() {

@@ -10,6 +10,7 @@ import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.lock.node.LocalClaim;
 import io.quorate.sql.lock.node.LocalClaim.Outcome;
 import io.quorate.sql.lock.node.LockLease;
+import io.quorate.sql.lock.xid.TransactionId;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.WaitGraph.Waiter;
 import io.quorate.txn.internal.InternalTransaction;
@@ -40,6 +41,7 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     private final int processId;
     private final LongSupplier timeoutMillis;
     private final Runnable disconnect;
+    private final TransactionId id;
     private final Map<Key, Hold> holds = new LinkedHashMap<>();
 
     /// The holds of the transaction, in the order in which it took them.
@@ -127,6 +129,12 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         this.processId = processId;
         this.timeoutMillis = timeoutMillis;
         this.disconnect = disconnect;
+        id = new TransactionId(cluster.ids());
+    }
+
+    /// The id of the running transaction, which depends on the lease as a lock does.
+    public TransactionId id() {
+        return id;
     }
 
     // Locking.
@@ -378,12 +386,16 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
                 Math.max(
                         cluster.oracle().lastSeen().millis() + COMMIT_MARGIN_MILLIS,
                         commitLimit.millis() + 1);
-        commitLimit = Timestamp.min(limitOf(tables, neededMillis), limitOf(advisory, neededMillis));
+        commitLimit =
+                Timestamp.min(
+                        limitOf(tables, id.lease(), neededMillis),
+                        Timestamp.min(
+                                limitOf(tables, tables.lease, neededMillis),
+                                limitOf(advisory, advisory.lease, neededMillis)));
         return commitLimit;
     }
 
-    private Timestamp limitOf(Fence fence, long neededMillis) {
-        LockLease lease = fence.lease;
+    private Timestamp limitOf(Fence fence, @Nullable LockLease lease, long neededMillis) {
         if (lease == null) {
             return Timestamp.MAX;
         }

@@ -11,6 +11,7 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.NestedTables;
@@ -90,6 +91,10 @@ final class DelegateRun {
     private final long arrivedNanos;
     private final List<Result> results = new ArrayList<>();
     private final List<Values> used = new ArrayList<>(0);
+    private final UsageTally tally;
+
+    /// The counts of the statements that succeeded; null unless the reply reports them.
+    private final @Nullable List<UsageTally.Count> usage;
 
     /// The table locks of the statements that succeeded; null unless the reply reports them.
     private final @Nullable Set<Lock> tableLocks;
@@ -123,6 +128,8 @@ final class DelegateRun {
         clock = env.clock();
         node = env.node();
         parts = delegate.parts();
+        tally = parts.session().usage().tally();
+        usage = ClusterFeature.USAGE_COUNTERS.isActive(env) ? new ArrayList<>() : null;
         transactions = parts.session().transactions();
         sequences = parts.functions().sequences();
         arrivedNanos = clock.nanos();
@@ -157,6 +164,7 @@ final class DelegateRun {
             parts.workspaces().closeAll();
             parts.notices().take();
             sequences.discard();
+            tally.take();
         }
     }
 
@@ -216,6 +224,7 @@ final class DelegateRun {
                 return Ending.UNSUITED;
             }
             used.addAll(sequences.endJournal());
+            keepUsage();
             sequenceState = sequences.state(schema);
             hiddenRows = transactions.active().hiddenRows();
             if (leaf != null) {
@@ -223,6 +232,15 @@ final class DelegateRun {
             }
         }
         return Ending.DONE;
+    }
+
+    /// A gateway of an older release takes no counts, but automatic ANALYZE needs them.
+    private void keepUsage() {
+        if (usage == null) {
+            parts.session().usage().publish();
+        } else {
+            usage.addAll(tally.take());
+        }
     }
 
     private Result runOne(Call call) {
@@ -398,6 +416,7 @@ final class DelegateRun {
                 parts.cancels().limit(Math.max(1, arrivedNanos + COMMIT_NANOS - clock.nanos()));
                 return parts.runner().commit();
             });
+            keepUsage();
             // The commit may have corrected the route.
             return reply(success, null, running.unusedTimestamp());
         } catch (QuorateException error) {
@@ -425,6 +444,7 @@ final class DelegateRun {
                 timestamp,
                 isMisplaced,
                 tableLocks == null ? null : List.copyOf(tableLocks),
-                request.route() == null ? null : leaders.correctionOf(request.route()));
+                request.route() == null ? null : leaders.correctionOf(request.route()),
+                usage == null || usage.isEmpty() ? null : List.copyOf(usage));
     }
 }

@@ -82,7 +82,7 @@ final class SessionParts implements AutoCloseable {
         });
         transactions = newTransactions(services, login, settings, memory);
         notices.undoOnRetry(transactions.undo());
-        session = new SessionScope(login, settings, transactions, names);
+        session = new SessionScope(login, settings, transactions, services.usage(), names);
         try {
             if (hasDefaults) {
                 transactions
@@ -143,7 +143,6 @@ final class SessionParts implements AutoCloseable {
                 new StatementRunner(
                         functions,
                         workspaces,
-                        services.statistics(),
                         services.stages(),
                         notices,
                         statements.planner()::constraintsOf);
@@ -196,6 +195,7 @@ final class SessionParts implements AutoCloseable {
                             ClusterActivity.gather(
                                     services.env(), services.sessions(), services.locks()),
                     services.sequences()::position,
+                    session.usage()::read,
                     session.transactions().clock().transactionMicros(),
                     session::searchPath,
                     session::format);

@@ -48,6 +48,7 @@ import io.quorate.sql.session.state.Activity;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.SessionTransaction;
+import io.quorate.sql.session.transaction.TransactionListener;
 import io.quorate.sql.session.utility.StatementDispatcher;
 import io.quorate.sql.type.value.HeapSize;
 import java.util.ArrayList;
@@ -123,6 +124,7 @@ public final class SqlSession
                         services.schemas().leases(),
                         cursors::hasAtMostOne);
         transactions.completion().addListener(forwarder);
+        transactions.completion().addListener(new UsageListener());
         dispatcher =
                 new StatementDispatcher(
                         services,
@@ -198,6 +200,7 @@ public final class SqlSession
         memory.forgetUnnamed();
         memory.endStatements();
         activity.receives(sql);
+        noteStatement();
         List<ScriptStatement> only = cachedPlans.findScript(sql);
         if (only != null) {
             return only;
@@ -216,6 +219,7 @@ public final class SqlSession
 
     @Override
     public Prepared prepare(ScriptStatement statement) {
+        noteStatement();
         if (statement instanceof Parsed sent) {
             transactions.block().setInScript(!sent.alone());
             activity.startTimeout();
@@ -257,6 +261,7 @@ public final class SqlSession
     private StatementHandle parse(String sql, int[] parameterTypes) {
         memory.endStatements();
         activity.receives(sql);
+        noteStatement();
         StatementHandle handle = cachedPlans.find(sql, parameterTypes);
         if (handle != null) {
             transactions.block().requireUsable();
@@ -346,6 +351,7 @@ public final class SqlSession
 
     private @Nullable Object[] decode(
             StatementHandle handle, List<@Nullable ByteSlice> values, boolean[] binary) {
+        noteStatement();
         cursors.requireUsable(handle);
         if (handle.parameters().isEmpty()) {
             return handle.literals();
@@ -391,6 +397,28 @@ public final class SqlSession
     }
 
     // Requests and their ends.
+
+    private void noteStatement() {
+        if (session.login().client().isMonitored()) {
+            session.usage().noteStatement();
+        }
+    }
+
+    private final class UsageListener implements TransactionListener {
+        @Override
+        public void endTransaction(boolean committed) {
+            session.usage().endTransaction(committed, transactions.block().isInRoutine());
+        }
+
+        @Override
+        public void beforeCommit() {}
+
+        @Override
+        public void release(int savepointsLeft) {}
+
+        @Override
+        public void rollbackTo(int savepointsBefore) {}
+    }
 
     @Override
     public <T> T attend(Supplier<T> request) {
@@ -465,6 +493,10 @@ public final class SqlSession
         parts.workspaces().endStatements();
         parts.slots().endStatements();
         forwarder.endRequest();
+        session.usage().publish();
+        if (!transactions.block().isExplicit()) {
+            session.usage().publishCreated();
+        }
         activity.rests(transactions.block().status());
     }
 

@@ -31,6 +31,7 @@ import io.quorate.sql.system.pgcatalog.SequenceFamily;
 import io.quorate.sql.system.pgcatalog.TextSearchFamily;
 import io.quorate.sql.system.pgcatalog.TriggerFamily;
 import io.quorate.sql.system.pgcatalog.TypeFamily;
+import io.quorate.sql.system.pgcatalog.UsageFamily;
 import io.quorate.sql.system.replication.PublicationCatalogs;
 import io.quorate.sql.system.replication.SlotViews;
 import io.quorate.sql.system.routine.RoutineFamily;
@@ -106,6 +107,7 @@ public final class SystemCatalog {
         new RoutineFamily(functions).register(contents);
         new ClusterFamily().register(contents);
         LockFamily.register(contents);
+        UsageFamily.register(contents);
         SequenceFamily.register(contents);
         TriggerFamily.register(
                 contents, (schema, path) -> definitions(schema, path, SessionFormat.DEFAULT));

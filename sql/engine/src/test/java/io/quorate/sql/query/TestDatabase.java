@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -157,6 +158,7 @@ final class TestDatabase {
                         List::of,
                         () -> new ClusterActivity(List.of(), new LockListing(List.of(), List.of())),
                         sequence -> new SequencePosition(sequence.first(), false),
+                        _ -> UsageTotals.UNKNOWN,
                         0,
                         List::of,
                         () -> SessionFormat.DEFAULT),

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.part.SequencePosition;
+import io.quorate.sql.catalog.statistics.UsageTotals;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
@@ -182,6 +183,7 @@ class SystemCatalogTest {
                         () -> List.of(),
                         () -> new ClusterActivity(List.of(), new LockListing(List.of(), List.of())),
                         sequence -> new SequencePosition(sequence.first(), false),
+                        _ -> UsageTotals.UNKNOWN,
                         0,
                         () -> SEARCH_PATH,
                         () -> SessionFormat.DEFAULT);

@@ -2,7 +2,6 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.txn.internal.InternalTransaction.InternalView;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a plan. A change is done, whole, by the first call of [#next].
@@ -28,7 +27,4 @@ public interface Execution extends AutoCloseable {
 
     @Override
     void close();
-
-    /// How many rows it wrote to each partition or inheritor of the table that it names, by oid.
-    Map<Long, Long> memberRows();
 }

@@ -16,7 +16,6 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.txn.internal.InternalTransaction.InternalView;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The run of a whole plan.
@@ -107,11 +106,6 @@ final class RootExecution implements Execution {
                         ? MeasuredOperator.unwrap(with.body())
                         : plain;
         return last instanceof ChangeOperator change ? change.affectedRows() : returned;
-    }
-
-    @Override
-    public Map<Long, Long> memberRows() {
-        return run.memberRows();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.TableTree;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.row.TableRows;
 import java.util.List;
 import java.util.Set;
@@ -53,12 +54,17 @@ public final class ReferencedPartitions {
     /// The key of the entry for the values of the index's columns; null if no partition could have it.
     public @Nullable ByteSlice keyOf(@Nullable Object[] values) {
         return tree.route(key -> values[positions.get(key)]) instanceof TableTree.Member member
-                ? rows.get(member.number())
-                        .prefix(
-                                Check.present(
-                                        member.indexes().get(index),
-                                        "a referenced index is complete"),
-                                values)
+                ? rows.get(member.number()).prefix(indexOf(member), values)
                 : null;
+    }
+
+    @Nullable UsageCounter counterOf(@Nullable Object[] values) {
+        return tree.route(key -> values[positions.get(key)]) instanceof TableTree.Member member
+                ? UsageCounter.ofIndex(member.table().oid(), indexOf(member).oid())
+                : null;
+    }
+
+    private IndexDescriptor indexOf(TableTree.Member member) {
+        return Check.present(member.indexes().get(index), "a referenced index is complete");
     }
 }

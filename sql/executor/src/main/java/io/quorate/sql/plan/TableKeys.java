@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.Coercion;
 import java.util.ArrayDeque;
@@ -52,6 +53,13 @@ public final class TableKeys {
         /// The tables that hold the referenced rows.
         public List<TableDescriptor> tables() {
             return partitions == null ? List.of(referenced.table()) : partitions.tables();
+        }
+
+        /// What counts a lookup of the values; null if no partition could have them.
+        public @Nullable UsageCounter counterOf(@Nullable Object[] values) {
+            return partitions == null
+                    ? UsageCounter.ofIndex(referenced.table().oid(), index.oid())
+                    : partitions.counterOf(values);
         }
 
         /// The key in the referenced index; null if no partition could have it.

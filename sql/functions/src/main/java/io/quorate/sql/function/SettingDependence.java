@@ -23,6 +23,8 @@ public final class SettingDependence {
     private static final int TS_REWRITE_BY_QUERY = 3685;
     private static final int TS_STAT = 3689;
     private static final int TS_STAT_WITH_WEIGHTS = 3690;
+    private static final int TXID_CURRENT_SNAPSHOT = 2944;
+    private static final int PG_CURRENT_SNAPSHOT = 5061;
 
     private SettingDependence() {}
 
@@ -60,11 +62,14 @@ public final class SettingDependence {
                 && !castsToText(functionOid);
     }
 
-    /// Whether the function runs a query that it is given, by [CallContext#forEachRow].
+    /// Whether the function runs a query that it is given, by [CallContext#forEachRow], or needs the statement's
+    /// snapshot as such a query does.
     public static boolean runsQuery(int functionOid) {
         return functionOid == TS_REWRITE_BY_QUERY
                 || functionOid == TS_STAT
-                || functionOid == TS_STAT_WITH_WEIGHTS;
+                || functionOid == TS_STAT_WITH_WEIGHTS
+                || functionOid == TXID_CURRENT_SNAPSHOT
+                || functionOid == PG_CURRENT_SNAPSHOT;
     }
 
     private static boolean castsToText(int functionOid) {

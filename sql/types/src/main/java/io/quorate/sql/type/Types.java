@@ -137,6 +137,7 @@ public final class Types {
                         RowTypes.EXPANDED_ELEMENT,
                         RowTypes.KEYWORD));
         types.addAll(NetworkTypes.all());
+        types.addAll(SnapshotTypes.all());
         types.addAll(TextSearchTypes.all());
         types.addAll(RangeTypes.ranges());
         types.addAll(RangeTypes.multiranges());

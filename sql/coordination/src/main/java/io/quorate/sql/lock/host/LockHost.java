@@ -8,8 +8,11 @@ import io.quorate.sql.lock.rpc.LockSync.Reply;
 import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.LockAuthority.Reading;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.WaitGraph.Blocker;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -27,6 +30,12 @@ public final class LockHost {
     /// Of the last term in which this node led. Guarded by `lock`.
     private @Nullable LockTable table;
 
+    /// The requests for a lease that may have its id, and are not in the table yet.
+    private final AtomicInteger joining = new AtomicInteger();
+
+    /// @param endedBy no transaction commits after this under any other lease that has been granted
+    public record Leases(List<Lease> current, Timestamp endedBy) {}
+
     /// @param wake tells a node to report soon
     public LockHost(LockSpace space, Clock clock, LockAuthority authority, Consumer<NodeId> wake) {
         this.space = space;
@@ -35,7 +44,50 @@ public final class LockHost {
         this.wake = wake;
     }
 
+    /// The leases that were granted before this call. Null if this node is not the host, or is just granting one.
+    public @Nullable Leases leases() {
+        Reading reading = authority.now();
+        LockTable current = reading == null ? null : tableOf(reading);
+        return current == null || joining.get() > 0 ? null : update(current, LockTable::leases);
+    }
+
+    /// Revokes the expired leases, as for a session that waits for a lock.
+    public void revokeExpired() {
+        Reading reading = authority.now();
+        LockTable current = reading == null ? null : tableOf(reading);
+        if (reading != null && current != null) {
+            LockSync waiting =
+                    new LockSync(
+                            space,
+                            LockSync.NO_LEASE,
+                            reading.term(),
+                            0,
+                            0,
+                            LockSync.Intent.PROCEED,
+                            Map.of());
+            List<Long> ending = update(current, locks -> locks.endLeases(waiting, now(reading)));
+            if (!ending.isEmpty() && authority.change(reading.term(), List.of(), ending) != null) {
+                update(
+                        current,
+                        locks -> {
+                            locks.removed(ending);
+                            return ending;
+                        });
+            }
+        }
+    }
+
     public Reply handle(NodeId from, LockSync sync) {
+        int joins = sync.lease() == LockSync.NO_LEASE ? 1 : 0;
+        joining.addAndGet(joins);
+        try {
+            return answer(from, sync);
+        } finally {
+            joining.addAndGet(-joins);
+        }
+    }
+
+    private Reply answer(NodeId from, LockSync sync) {
         Reading reading = authority.now();
         LockTable current = reading == null ? null : tableOf(reading);
         if (reading == null || current == null) {

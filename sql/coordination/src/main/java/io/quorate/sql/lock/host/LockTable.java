@@ -54,6 +54,9 @@ final class LockTable {
 
     private boolean areMarksComplete;
 
+    /// No transaction commits after this under a lease that is no longer a member.
+    private Timestamp endedBy;
+
     /// A moment by the oracle and by the host's clock.
     record Now(Timestamp time, long nanos) {}
 
@@ -61,6 +64,7 @@ final class LockTable {
     LockTable(LockSpace space, long term, List<Lease> inherited, Now now) {
         this.space = space;
         this.term = term;
+        endedBy = term == 1 ? Timestamp.ZERO : now.time();
         for (Lease lease : inherited) {
             if (lease.space() == space.code()) {
                 Member member = new Member(lease);
@@ -73,6 +77,11 @@ final class LockTable {
 
     long term() {
         return term;
+    }
+
+    LockHost.Leases leases() {
+        return new LockHost.Leases(
+                members.values().stream().map(member -> member.lease).toList(), endedBy);
     }
 
     /// Admits a lease that has been replicated.
@@ -124,6 +133,7 @@ final class LockTable {
             }
             if (member.isEnding) {
                 ending.add(member.lease.id());
+                endedBy = Timestamp.max(endedBy, Timestamp.min(member.until, now.time()));
             }
         }
         return ending;

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the host informed of a node's claims in one space, and the node's lease alive. One report is in flight at a
 /// time; the session that needs one sends it on its own thread, and others share it.
@@ -107,6 +108,23 @@ public final class LockClient {
             requests.increment();
         }
         return claim;
+    }
+
+    /// The node's lease, which may have expired; null if it has none.
+    public @Nullable LockLease lease() {
+        return claims.lease();
+    }
+
+    /// A lease that can be relied on. Throws as [#renewUntil].
+    public LockLease trustedLease() {
+        long since = env.clock().nanos();
+        for (int attempt = 0; ; attempt++) {
+            LockLease lease = claims.lease();
+            if (lease != null && lease.isTrusted(env.clock().bootNanos())) {
+                return lease;
+            }
+            retry(since, attempt);
+        }
     }
 
     /// Renews the lease until the condition holds. Throws CANNOT_CONNECT_NOW if that takes too long.

@@ -16,6 +16,11 @@ public final class LockLease {
         this.id = id;
     }
 
+    /// The timestamp at which the host granted it.
+    public long id() {
+        return id;
+    }
+
     /// The last timestamp at which a holder of its locks may commit.
     public Timestamp until() {
         return until;

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -213,6 +214,10 @@ final class NodeClaims {
 
     boolean isContended(LockTag tag, TableLockMode mode) {
         return peek(() -> !hasMarks || isMarked(tag, mode));
+    }
+
+    @Nullable LockLease lease() {
+        return peek(() -> Optional.ofNullable(lease)).orElse(null);
     }
 
     boolean hasLease() {

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
 import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exclusion.Conflict;
@@ -212,6 +213,7 @@ public final class Backfill {
             job.report(filling.rows, filling.load.rowBytes());
         }
         job.finish(filling.load::finish);
+        session.usage().add(UsageCounter.Kind.INSERTS.of(table.oid()), filling.rows);
         return filling.rows;
     }
 

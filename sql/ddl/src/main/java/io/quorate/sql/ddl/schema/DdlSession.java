@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.part.StoredQuery;
+import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.spill.Workspace;
@@ -39,6 +40,9 @@ public interface DdlSession {
 
     /// Takes the changes of published tables.
     CapturedChanges captured();
+
+    /// Counts the rows that fill a new table.
+    UsageTally usage();
 
     /// Fires a table's TRUNCATE triggers.
     void fireTruncate(TableDescriptor table, boolean isBefore);

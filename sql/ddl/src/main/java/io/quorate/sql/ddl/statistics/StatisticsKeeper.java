@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.statistics;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.NodeId;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.version.ClusterFeature;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,38 +54,35 @@ public final class StatisticsKeeper implements JobSource {
     private final IndexExpressions expressions;
     private final Jobs jobs;
     private final TableSampler sampler;
-    private final Supplier<List<NodeId>> nodes;
+
     private final BooleanSupplier isLockHost;
-    private final ChangeCounts changes;
+    private final ClusterUsage usage;
 
     /// @param isLockHost true on the one node that sums the changes of all
     public StatisticsKeeper(
             Jobs jobs,
             TableSampler sampler,
-            Supplier<List<NodeId>> nodes,
+            ClusterUsage usage,
             BooleanSupplier isLockHost,
             SchemaManager schemas,
             IndexExpressions expressions) {
         this.env = schemas.env();
         this.jobs = jobs;
         this.sampler = sampler;
-        this.nodes = nodes;
+        this.usage = usage;
         this.isLockHost = isLockHost;
         this.schemas = schemas;
         this.expressions = expressions;
-        changes = new ChangeCounts(env, schemas.leases());
     }
 
     public void start() {
-        changes.start();
+
         jobs.schedule(this);
     }
 
-    /// A statement changed so many rows of a table.
+    /// A schema change has moved so many rows into a table. They count toward its next ANALYZE.
     public void changed(long table, long rows) {
-        if (rows > 0) {
-            changes.add(table, rows);
-        }
+        usage.addUnanalyzed(table, rows);
     }
 
     /// Makes a table's statistics anew, and tells all nodes at once.
@@ -220,7 +215,7 @@ public final class StatisticsKeeper implements JobSource {
         boolean isShared = ClusterFeature.JOBS.isActive(env);
         List<Due> due = new ArrayList<>();
         if (catalog != null && (!isShared || isLockHost.getAsBoolean())) {
-            changes.sum(isShared ? nodes.get() : List.of(env.node()), catalog)
+            usage.changedRows(catalog)
                     .forEach((oid, rows) -> {
                         TableDescriptor table = catalog.table(oid);
                         if (table != null && !table.writesBlocked() && isDue(table, rows)) {
@@ -249,8 +244,7 @@ public final class StatisticsKeeper implements JobSource {
 
     private void analyzeIfUnchanged(TableDescriptor due) {
         TableDescriptor table = schemas.catalog().table(due.oid());
-        if (table == null
-                || ChangeCounts.analyzedMillis(table) != ChangeCounts.analyzedMillis(due)) {
+        if (table == null || NodeUsage.analyzedMillis(table) != NodeUsage.analyzedMillis(due)) {
             return;
         }
         try {

@@ -1,4 +1,4 @@
-/// ANALYZE, on request and in the background.
+/// ANALYZE, on request and in the background, and the counters of the use of tables and indexes.
 @NullMarked
 package io.quorate.sql.ddl.statistics;
 

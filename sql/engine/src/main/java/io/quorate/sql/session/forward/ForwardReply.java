@@ -3,6 +3,7 @@ package io.quorate.sql.session.forward;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.Added;
 import io.quorate.region.api.RegionLocation;
+import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.NestedTables.Lock;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.sequence.SequenceCache.Values;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isMisplaced whether the routines of the first statement used keys that the node does not lead
 /// @param tableLocks those that the statements of a leaf took; null if its root is to keep all that it took for them
 /// @param correction of the request's route; null if that is right
+/// @param usage the counts of the statements that succeeded; null for none
 public record ForwardReply(
         List<Result> results,
         Ending ending,
@@ -34,7 +36,8 @@ public record ForwardReply(
         Timestamp timestamp,
         boolean isMisplaced,
         @Nullable List<Lock> tableLocks,
-        @Added(1) @Nullable RegionLocation correction) {
+        @Added(1) @Nullable RegionLocation correction,
+        @Added(2) @Nullable List<UsageTally.Count> usage) {
     /// Nothing has happened.
     public static ForwardReply refusing(ForwardRequest request, Ending ending) {
         return new ForwardReply(
@@ -47,7 +50,15 @@ public record ForwardReply(
                 Timestamp.ZERO,
                 false,
                 null,
+                null,
                 null);
+    }
+
+    /// Counts the statements, once the gateway has accepted their results.
+    void addUsageTo(UsageTally tally) {
+        if (usage != null) {
+            tally.addAll(usage);
+        }
     }
 
     /// The sequence values that the session has if it runs all statements again.

@@ -252,6 +252,7 @@ final class LeafForwarder {
             return false;
         }
         batch.noteAdopted(reply);
+        reply.addUsageTo(session.usage().tally());
         starter.adoptedLeaf(schema);
         active.skipHiddenRowsTo(reply.hiddenRows());
         return true;

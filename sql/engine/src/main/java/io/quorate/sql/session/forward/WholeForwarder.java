@@ -68,6 +68,7 @@ final class WholeForwarder {
             statement.noteReturned(reply.ending());
             return null;
         }
+        reply.addUsageTo(session.usage().tally());
         if (reply.ending() == Ending.COMMITTED) {
             session.login().client().afterCommit();
         }

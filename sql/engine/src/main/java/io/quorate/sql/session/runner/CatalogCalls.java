@@ -2,7 +2,9 @@ package io.quorate.sql.session.runner;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.feed.slot.SlotPositions;
 import io.quorate.sql.session.replication.SlotFunctions;
 import io.quorate.sql.session.service.Services;
@@ -14,9 +16,12 @@ import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.sql.type.value.XidSnapshot;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The functions that ask about the catalog, the cluster or the session's snapshot, found by their names.
@@ -59,15 +64,43 @@ public final class CatalogCalls {
                     "pg_logical_slot_peek_changes" ->
                     slots.call(function, arguments);
             case "pg_postmaster_start_time" -> services.startMicros();
+            case "pg_current_snapshot" -> currentSnapshot(transaction);
             case "pg_export_snapshot" -> exportSnapshot(schema, transaction);
             case "pg_stat_statements_reset" -> {
                 StatementsView.reset(services.monitor(), session.principal(), arguments);
+                yield "";
+            }
+            case "pg_stat_reset" -> resetUsage(function, _ -> true);
+            case "pg_stat_reset_single_table_counters" ->
+                    resetUsage(
+                            function,
+                            counter ->
+                                    !counter.kind().isOfDatabase()
+                                            && arguments[0] instanceof Long oid
+                                            && oid
+                                                    == (counter.index() == 0
+                                                            ? counter.object()
+                                                            : counter.index()));
+            case "pg_stat_clear_snapshot" -> {
+                session.usage().clearSnapshot();
+                yield "";
+            }
+            case "pg_stat_force_next_flush" -> {
+                session.usage().publish();
                 yield "";
             }
             case "quorate_read_lag" ->
                     new Interval(0, 0, session.transactions().active().readLagNanos() / 1_000);
             default -> overCatalog(function, arguments, schema);
         };
+    }
+
+    private String resetUsage(String function, Predicate<UsageCounter> which) {
+        if (!session.principal().isSuperuser()) {
+            throw Principal.refusal("permission denied for function " + function);
+        }
+        session.usage().reset(which);
+        return "";
     }
 
     private @Nullable Object overCatalog(
@@ -86,6 +119,15 @@ public final class CatalogCalls {
         }
         return services.catalogFunctions()
                 .call(function, arguments, schema, searchPath, session.format());
+    }
+
+    private XidSnapshot currentSnapshot(InternalTransaction transaction) {
+        // As for a nested query, a plain INSERT must give up a snapshot that is only recent.
+        transaction.suspendStatement(InternalTransaction.Nesting.SAME_VIEW).run();
+        Timestamp at = transaction.readTimestamp();
+        List<Long> running = session.transactions().locks().id().runningAt(at);
+        return new XidSnapshot(
+                running.isEmpty() ? at.value() : running.getFirst(), at.value(), running);
     }
 
     private String exportSnapshot(Schema schema, InternalTransaction transaction) {

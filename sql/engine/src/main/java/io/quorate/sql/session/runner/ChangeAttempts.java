@@ -20,7 +20,6 @@ import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +60,6 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
 
     private boolean isCommitting;
     private long affectedRows;
-    private Map<Long, Long> memberRows = Map.of();
 
     ChangeAttempts(
             StatementRunner runner,
@@ -104,7 +102,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                     !standsAlone && admitted.plan().forwardability().isPlainInsert()
                             ? runner.sequences().puttingBackForRerun(admitted.schema(), run)
                             : run.get();
-            runner.countChanged(admitted.plan(), affectedRows, memberRows);
+
             RowSource returned = rows.read();
             if (standsAlone) {
                 isCommitting = true;
@@ -130,7 +128,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
                             try (Execution execution = plan.start(context)) {
                                 read(execution, rowsMax(plan), rows);
                                 affectedRows = execution.affectedRows();
-                                memberRows = execution.memberRows();
+
                             } catch (QuorateException error) {
                                 // PostgreSQL meets a duplicate before it looks at the next row, or
                                 // at a foreign key.

@@ -4,7 +4,6 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.sql.exec.Execution;
 import io.quorate.txn.internal.InternalTransaction.InternalView;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a query that locks or changes rows, for a DDL statement. The query has run to its end, because a conflict
@@ -45,11 +44,6 @@ final class FinishedQuery implements Execution {
     @Override
     public void lockThrough(InternalView view) {
         throw Check.unreachable("its rows are locked");
-    }
-
-    @Override
-    public Map<Long, Long> memberRows() {
-        return Map.of();
     }
 
     @Override

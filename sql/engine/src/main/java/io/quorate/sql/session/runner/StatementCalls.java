@@ -12,6 +12,7 @@ import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.function.LockCalls;
 import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.Volatility;
+import io.quorate.sql.lock.xid.TransactionId;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.QueryArguments;
 import io.quorate.sql.nested.RoutineHost;
@@ -156,7 +157,13 @@ record StatementCalls(
     @Override
     public @Nullable Long transactionId(boolean onlyWriting) {
         requireGateway();
-        return onlyWriting && !transaction.hasWrites() ? null : (Long) transaction.start().value();
+        TransactionId id = transactions().locks().id();
+        if (onlyWriting && !transaction.hasWrites() && !id.isAssigned()) {
+            return null;
+        }
+        return transactions().active().readsPast()
+                ? transaction.start().value()
+                : id.get(transaction);
     }
 
     @Override

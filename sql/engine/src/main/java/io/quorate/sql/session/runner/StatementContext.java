@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -114,6 +115,8 @@ public final class StatementContext implements AutoCloseable {
                 stages,
                 onDemandLocks(),
                 functions.session().transactions().captured(),
+                // Rows that a schema change moves are not new.
+                firesTriggers ? functions.session().usage().tally() : new UsageTally(),
                 functions.env().clusterVersion());
     }
 

@@ -10,8 +10,8 @@ import io.quorate.sql.access.ErrorDetails;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.exec.Execution;
@@ -33,7 +33,6 @@ import io.quorate.sql.session.transaction.VisibleSchema;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.InternalView;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,7 +53,7 @@ public final class StatementRunner {
     private final TransactionStarter starter;
     private final SchemaGuard guard;
     private final Workspaces workspaces;
-    private final StatisticsKeeper statistics;
+    private final UsageTally usage;
     private final Stages stages;
     private final NoticeQueue notices;
     private final CheckReplanner.Planning planning;
@@ -72,14 +71,13 @@ public final class StatementRunner {
     public StatementRunner(
             SessionFunctions functions,
             Workspaces workspaces,
-            StatisticsKeeper statistics,
             Stages stages,
             NoticeQueue notices,
             CheckReplanner.Planning planning) {
         this.planning = planning;
         this.functions = functions;
         this.workspaces = workspaces;
-        this.statistics = statistics;
+        usage = functions.session().usage().tally();
         this.stages = stages;
         this.notices = notices;
         transactions = functions.session().transactions();
@@ -499,16 +497,22 @@ public final class StatementRunner {
     /// The one retry loop.
     private <T> T attemptUntilDone(UndoLog.Scope scope, Attempts<T> attempts) {
         UndoLog.Mark mark = transactions.undo().mark(scope);
-        while (true) {
-            try {
-                return attempts.run();
-            } catch (QuorateException error) {
-                if (!attempts.retryAfter(error)) {
-                    throw error;
+        usage.beginAttempt();
+        try {
+            while (true) {
+                try {
+                    return attempts.run();
+                } catch (QuorateException error) {
+                    if (!attempts.retryAfter(error)) {
+                        throw error;
+                    }
                 }
+                mark.restore();
+                usage.restartAttempt();
+                Cancellation.check();
             }
-            mark.restore();
-            Cancellation.check();
+        } finally {
+            usage.endAttempt();
         }
     }
 
@@ -540,15 +544,5 @@ public final class StatementRunner {
 
     boolean allows(Shortcut shortcut) {
         return functions.env().allows(shortcut);
-    }
-
-    /// @param byMember the rows that went to each partition or inheritor, by oid
-    void countChanged(CompiledPlan plan, long rows, Map<Long, Long> byMember) {
-        List<TableDescriptor> tables = plan.physical().changedTables();
-        if (!byMember.isEmpty()) {
-            byMember.forEach(statistics::changed);
-        } else if (!tables.isEmpty()) {
-            statistics.changed(tables.getFirst().oid(), rows);
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.sql.bind.Binder;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.statistics.ClusterUsage;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.backfill.Builds;
 import io.quorate.sql.exec.runtime.Stages;
@@ -38,6 +39,7 @@ public record Services(
         DdlStatements ddlStatements,
         Sequences sequences,
         StatisticsKeeper statistics,
+        ClusterUsage usage,
         Binder binder,
         Planner planner,
         PlanCache plans,

@@ -10,6 +10,8 @@ import io.quorate.sql.catalog.DeclaredDomains;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.statistics.ClusterUsage;
+import io.quorate.sql.ddl.statistics.SessionUsage;
 import io.quorate.sql.exec.coprocessor.PureContext;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.optimize.option.PlannerRule;
@@ -40,6 +42,7 @@ public final class SessionScope {
     private final SessionLogin login;
     private final Settings settings;
     private final SessionTransaction transactions;
+    private final SessionUsage usage;
     private final SessionRoles roles;
     private final DerivedSettings derived;
     private final NestedTableLog nestedTables = new NestedTableLog();
@@ -49,10 +52,14 @@ public final class SessionScope {
             SessionLogin login,
             Settings settings,
             SessionTransaction transactions,
+            ClusterUsage clusterUsage,
             BiFunction<Schema, List<String>, ObjectNames> names) {
         this.login = login;
         this.settings = settings;
         this.transactions = transactions;
+        usage =
+                new SessionUsage(
+                        clusterUsage, transactions.temporary(), message -> warn("01000", message));
         roles =
                 new SessionRoles(
                         settings, transactions.visibleSchema()::newestSchema, login.role());
@@ -111,6 +118,10 @@ public final class SessionScope {
     /// The optimizations that its settings switch off.
     public Set<PlannerRule> disabledRules() {
         return derived.disabledRules();
+    }
+
+    public SessionUsage usage() {
+        return usage;
     }
 
     /// Catches up with schema changes that this node may have missed.

@@ -14,6 +14,7 @@ import io.quorate.sql.session.setting.Settings;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.internal.InternalTransaction;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Commits or rolls back a session's transaction, and ends all that lives as long as it.
@@ -112,6 +113,7 @@ public final class TransactionCompletion {
         active.set(null);
         captured.clear();
         guard.end();
+        locks.id().end();
     }
 
     /// Does nothing if the statement has no transaction.
@@ -123,6 +125,7 @@ public final class TransactionCompletion {
             open.rollback();
         }
         guard.end();
+        locks.id().end();
     }
 
     private void commitWithNotifications(InternalTransaction open) {
@@ -137,7 +140,7 @@ public final class TransactionCompletion {
                                 captured.commit(
                                         open,
                                         deadline ->
-                                                guard.commit(
+                                                commitWithin(
                                                         open,
                                                         () ->
                                                                 Timestamp.min(
@@ -148,6 +151,16 @@ public final class TransactionCompletion {
         if (writes) {
             client.afterCommit();
         }
+    }
+
+    private Timestamp commitWithin(InternalTransaction open, Supplier<Timestamp> limit) {
+        if (!open.hasWrites()) {
+            // Without writes it needs no lease for its id.
+            locks.id().end();
+        }
+        return locks.id().isAssigned()
+                ? locks.id().commit(open, limit, noted -> guard.commit(open, noted))
+                : guard.commit(open, limit);
     }
 
     public void rollback() {
@@ -178,6 +191,7 @@ public final class TransactionCompletion {
         active.set(null);
         active.setChanges(null);
         guard.end();
+        locks.id().end();
         captured.clear();
         rollBack(open, own);
         locks.rollbackTo(0);
@@ -202,6 +216,7 @@ public final class TransactionCompletion {
         channels.rollbackTo(0);
         temporary.end(committed);
         guard.end();
+        locks.id().end();
         for (TransactionListener listener : listeners) {
             listener.endTransaction(committed);
         }

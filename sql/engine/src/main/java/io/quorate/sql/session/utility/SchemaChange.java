@@ -27,6 +27,7 @@ import io.quorate.sql.catalog.part.RightsDescriptor;
 import io.quorate.sql.catalog.part.SequencePosition;
 import io.quorate.sql.catalog.part.StoredQuery;
 import io.quorate.sql.catalog.part.TriggerDescriptor;
+import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.ddl.DdlStatementSession;
 import io.quorate.sql.ddl.PastQuery;
 import io.quorate.sql.ddl.online.JobSession;
@@ -121,6 +122,11 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     @Override
     public CapturedChanges captured() {
         return transactions.captured();
+    }
+
+    @Override
+    public UsageTally usage() {
+        return session.usage().tally();
     }
 
     @Override

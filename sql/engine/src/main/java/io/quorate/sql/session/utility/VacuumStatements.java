@@ -59,6 +59,8 @@ final class VacuumStatements {
                             null));
         }
         if (analyzes) {
+            // Changes that are counted later would make another ANALYZE due.
+            session.usage().publish();
             analyze(vacuum.targets());
         }
         return vacuum.vacuum() ? "VACUUM" : "ANALYZE";

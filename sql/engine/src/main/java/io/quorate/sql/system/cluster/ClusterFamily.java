@@ -29,7 +29,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /// What stands above tables: schemas, databases, extensions, tablespaces, languages, settings.
 public final class ClusterFamily {
@@ -49,7 +48,7 @@ public final class ClusterFamily {
         contents.ofSession(PG_CATALOG, "pg_settings", ClusterFamily::settings);
         contents.ofSession(PG_CATALOG, "pg_prepared_statements", ClusterFamily::preparedStatements);
         contents.ofSession(PG_CATALOG, "pg_cursors", ClusterFamily::cursors);
-        contents.ofSession(PG_CATALOG, "pg_stat_database", ClusterFamily::databaseStatistics);
+
         contents.ofSession(PG_CATALOG, "pg_stat_activity", ClusterFamily::sessions);
         contents.ofSession(PG_CATALOG, "pg_stat_progress_create_index", ClusterFamily::indexBuilds);
     }
@@ -206,21 +205,6 @@ public final class ClusterFamily {
                 row.set("wait_event_type", "Lock")
                         .set("wait_event", lockWaits.get(session.processId()));
             }
-        }
-    }
-
-    /// Only the sessions are counted; the other figures are NULL.
-    private static void databaseStatistics(SystemContext context, RowSet rows) {
-        Map<Long, Long> sessions =
-                context.sessions().get().stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        SessionActivity::database, Collectors.counting()));
-        for (DatabaseDescriptor database : context.schema().catalog().databases()) {
-            rows.row()
-                    .set("datid", database.oid())
-                    .set("datname", database.name())
-                    .set("numbackends", sessions.getOrDefault(database.oid(), 0L));
         }
     }
 

@@ -21,7 +21,7 @@ import io.quorate.sql.system.view.Shape;
 import java.util.List;
 
 /// The views of pg_catalog that show by name what its tables hold by oid: pg_tables, pg_views,
-/// pg_indexes, pg_sequences and the lists of statistics.
+/// pg_indexes and pg_sequences.
 public final class ListingFamily {
     private final List<Shape> systemRelations;
 
@@ -35,17 +35,6 @@ public final class ListingFamily {
         contents.ofDefinitions(PG_CATALOG, "pg_matviews", this::materializedViews);
         contents.ofDefinitions(PG_CATALOG, "pg_indexes", this::indexes);
         contents.ofSession(PG_CATALOG, "pg_sequences", this::sequences);
-        for (String relation :
-                List.of(
-                        "pg_stat_user_tables",
-                        "pg_stat_all_tables",
-                        "pg_statio_user_tables",
-                        "pg_statio_all_tables")) {
-            contents.ofSchema(PG_CATALOG, relation, ListingFamily::tablesWithoutFigures);
-        }
-        for (String relation : List.of("pg_stat_user_indexes", "pg_stat_all_indexes")) {
-            contents.ofSchema(PG_CATALOG, relation, ListingFamily::indexesWithoutFigures);
-        }
     }
 
     private void tables(Schema schema, RowSet rows) {
@@ -146,29 +135,6 @@ public final class ListingFamily {
                     .set("increment_by", sequence.increment())
                     .set("cycle", sequence.cycles())
                     .set("cache_size", sequence.cache());
-        }
-    }
-
-    /// Nothing is counted per table: the figures are null.
-    private static void tablesWithoutFigures(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
-            rows.row()
-                    .set("relid", table.oid())
-                    .set("schemaname", table.schema())
-                    .set("relname", table.name());
-        }
-    }
-
-    private static void indexesWithoutFigures(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
-            for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
-                rows.row()
-                        .set("relid", table.oid())
-                        .set("indexrelid", index.oid())
-                        .set("schemaname", table.schema())
-                        .set("relname", table.name())
-                        .set("indexrelname", index.name());
-            }
         }
     }
 }

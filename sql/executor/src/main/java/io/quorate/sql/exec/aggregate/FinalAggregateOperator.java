@@ -10,6 +10,7 @@ import io.quorate.sql.exec.runtime.JoinKeys;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.scan.Gathering;
 import io.quorate.sql.exec.scan.RuntimeFilters;
+import io.quorate.sql.exec.scan.ScanCounts;
 import io.quorate.sql.exec.spill.Account;
 import io.quorate.sql.function.PortableAccumulator;
 import io.quorate.sql.plan.Fragment;
@@ -45,6 +46,7 @@ public final class FinalAggregateOperator implements Operator {
 
     private final Account memory;
     private final List<Restriction> restrictions = new ArrayList<>();
+    private final List<PlanNode.Scan> scanned = new ArrayList<>();
     private long rowsRead;
     private long groupsGiven;
     private @Nullable Operator instead;
@@ -87,7 +89,9 @@ public final class FinalAggregateOperator implements Operator {
             groupOf(new Object[0]);
         }
 
+        scanned.clear();
         if (node.parts().stream().allMatch(this::gather)) {
+            scanned.forEach(scan -> ScanCounts.ofScan(scan, frame));
 
             results = groups.entrySet().iterator();
         } else {
@@ -105,6 +109,7 @@ public final class FinalAggregateOperator implements Operator {
         if (!frame.admits(part.scan().guard(), Evaluator.NO_ROW)) {
             return true;
         }
+        scanned.add(part.scan());
         List<KeyRange> ranges = Gathering.rangesOf(part.scan(), frame);
         try (Gathering gathering =
                 ranges == null ? null : Gathering.start(part, ranges, keyFilters(part), frame)) {

@@ -11,6 +11,7 @@ import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.part.TriggerDescriptor.Event;
+import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
 import io.quorate.sql.exec.constraint.ConstraintChecks.Gone;
@@ -190,9 +191,12 @@ final class ConstraintChecker {
         if (!dependent.index().primary()) {
             transaction.lock(List.of(key), RowLock.UPDATE, WaitPolicy.WAIT);
         }
-        if (action == Action.NO_ACTION && transaction.get(key) != null) {
-            // Another row of the same statement has the key now.
-            return;
+        if (action == Action.NO_ACTION) {
+            frame.context().countIndexScans(change.table().rows().table(), dependent.index(), 1);
+            if (transaction.get(key) != null) {
+                // Another row of the same statement has the key now.
+                return;
+            }
         }
         @Nullable Object[] values = values(change.oldRow(), dependent.referenced());
         Invocations series =
@@ -398,7 +402,7 @@ final class ConstraintChecker {
         frame.run().latest().constraints().runCheck(() -> lock(wanted, onMissing));
     }
 
-    /// Null if a value is outside the range of the key's type, or of all partitions.
+    /// Counts a lookup and returns its key. Null if a value is outside the range of the key's type, or of all partitions.
     private @Nullable ByteSlice keyOf(Referring row) {
         TableKeys.Reference reference = row.reference();
         @Nullable Object[] values = values(row.row(), reference.positions());
@@ -411,6 +415,10 @@ final class ConstraintChecker {
                 }
                 throw error;
             }
+        }
+        UsageCounter counter = reference.counterOf(values);
+        if (counter != null) {
+            frame.context().usage().add(counter, 1);
         }
         return reference.keyOf(values);
     }

@@ -39,6 +39,7 @@ final class Exclusions {
         PlanNode.ChangedTable table = last.table();
         List<@Nullable Object[]> rows = checks.stream().map(each -> rowOf(each, last)).toList();
         InternalTransaction transaction = frame.run().latest();
+        frame.context().countIndexScans(table.rows().table(), last.index(), rows.size());
         new ExclusionChecker(transaction)
                 .check(
                         new ExclusionIndex(table.rows(), last.index()),

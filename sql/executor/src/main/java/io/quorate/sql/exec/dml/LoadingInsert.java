@@ -23,7 +23,7 @@ public final class LoadingInsert {
                 writer.check(row);
                 ByteSlice key = load.newKey(row);
                 load.add(key, row, line);
-                writer.captureInsert(key, row);
+                writer.noteInserted(key, row);
             }
         } finally {
             input.close();

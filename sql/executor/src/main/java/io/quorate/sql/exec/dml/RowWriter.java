@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.part.ColumnDescriptor;
 import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.statistics.UsageCounter;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.exec.dml.TableWriter.Arbiter;
@@ -288,7 +289,7 @@ final class RowWriter implements TableWriter {
             }
         }
         pending.inserted(changed, key, row);
-        captureInsert(key, row);
+        noteInserted(key, row);
     }
 
     /// A function of the statement may have taken the key since it was found absent.
@@ -297,7 +298,9 @@ final class RowWriter implements TableWriter {
         return absent.contains(index) && !transaction.isWrittenByNested(key);
     }
 
-    void captureInsert(ByteSlice key, @Nullable Object[] row) {
+    /// Counts a new row, and logs it if the table is published.
+    void noteInserted(ByteSlice key, @Nullable Object[] row) {
+        frame.context().count(table, UsageCounter.Kind.INSERTS);
         if (capture != null) {
             if (capture.hasFreedKeys()) {
                 capture.taking(uniqueKeys(key, row));
@@ -349,6 +352,7 @@ final class RowWriter implements TableWriter {
             removeEntries(index, oldEntries(index, row, key), key);
         }
         transaction.delete(key);
+        frame.context().count(table, UsageCounter.Kind.DELETES);
         if (capture != null) {
             capture.deleted(row);
         }
@@ -418,13 +422,17 @@ final class RowWriter implements TableWriter {
         } else {
             transaction.insert(newKey, newValue, duplicate(table.primary(), newRow));
         }
+        boolean isHot = oldKey.equals(newKey);
         for (IndexDescriptor index : table.secondary()) {
             if (!takesEntries(index)
                     || (oldKey.equals(newKey) && rows.sharesValues(index, oldRow, newRow))) {
                 continue;
             }
+
             List<IndexEntry> oldEntries = oldEntries(index, oldRow, oldKey);
-            for (IndexEntry newEntry : rows.entries(index, newRow, newKey)) {
+            List<IndexEntry> newEntries = rows.entries(index, newRow, newKey);
+            isHot = isHot && oldEntries.equals(newEntries);
+            for (IndexEntry newEntry : newEntries) {
                 IndexEntry oldEntry = newEntry.withSameKeyIn(oldEntries);
                 if (oldEntry == null || isReplaced(index, oldEntry, newEntry)) {
                     writeEntry(index, newEntry, newKey, newRow);
@@ -432,6 +440,10 @@ final class RowWriter implements TableWriter {
                     transaction.writeWithRow(newEntry.key(), newEntry.value(), newKey);
                 }
             }
+        }
+        frame.context().count(table, UsageCounter.Kind.UPDATES);
+        if (isHot) {
+            frame.context().count(table, UsageCounter.Kind.HOT_UPDATES);
         }
         pending.updated(changed, oldKey, newKey, oldRow, newRow);
         if (capture != null) {

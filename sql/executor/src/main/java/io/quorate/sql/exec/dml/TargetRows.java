@@ -162,6 +162,7 @@ final class TargetRows implements AutoCloseable {
 
     private static TargetRows lockFirst(
             PlanNode.IndexScan scan, ByteSlice key, int keySlot, RowLock mode, Frame frame) {
+        frame.context().countIndexScans(scan.table().table(), scan.access().index(), 1);
         ByteSlice value = frame.context().transaction().lockNewest(key, mode);
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
         if (value != null) {

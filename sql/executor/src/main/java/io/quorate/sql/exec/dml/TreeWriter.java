@@ -105,7 +105,7 @@ final class TreeWriter implements TableWriter {
 
     /// A row that has left its partition arrives in no other.
     void noteDeleted(ByteSlice key, @Nullable Object[] row) {
-        Member member = counted(key);
+        Member member = tree.memberOf(key);
         frame.run().checks().deleted(tableOf(member), stored(member, row));
     }
 
@@ -130,13 +130,13 @@ final class TreeWriter implements TableWriter {
 
     @Override
     public void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
-        Member member = counted(key);
+        Member member = tree.memberOf(key);
         writerOf(member).insert(key, indexed(member, row), absent);
     }
 
     @Override
     public void delete(ByteSlice key, @Nullable Object[] row) {
-        Member member = counted(key);
+        Member member = tree.memberOf(key);
         writerOf(member).delete(key, stored(member, row));
     }
 
@@ -161,7 +161,7 @@ final class TreeWriter implements TableWriter {
             ByteSlice newKey,
             @Nullable Object[] newRow) {
         Member from = tree.memberOf(oldKey);
-        Member to = counted(newKey);
+        Member to = tree.memberOf(newKey);
         if (from.number() == to.number()) {
             writerOf(to).writeNew(oldKey, stored(to, oldRow), newKey, indexed(to, newRow));
         } else {
@@ -198,12 +198,6 @@ final class TreeWriter implements TableWriter {
                                                 || (index.unique() && !index.columnIds().isEmpty()))
                                 .toList();
         return writerOf(member).arbiters(indexes, key, indexed(member, row));
-    }
-
-    private Member counted(ByteSlice key) {
-        Member member = tree.memberOf(key);
-        frame.run().countMemberRow(member.table().oid());
-        return member;
     }
 
     private static @Nullable Object[] stored(Member member, @Nullable Object[] row) {

@@ -155,10 +155,21 @@ public final class UpsertOperator extends ChangeOperator {
         tentative.clear();
         for (Proposal proposal : batch) {
             int obstacle = obstacle(proposal);
+            countLookups(proposal, obstacle);
             if (obstacle < 0 && !isExcluded(proposal)) {
                 insert(proposal, writer);
             } else if (conflict.updates()) {
                 update(proposal, obstacle, writer);
+            }
+        }
+    }
+
+    /// Counts a scan of each arbiter up to the first that has the row.
+    private void countLookups(Proposal proposal, int obstacle) {
+        List<Arbiter> arbiters = proposal.arbiters();
+        for (Arbiter arbiter : obstacle < 0 ? arbiters : arbiters.subList(0, obstacle + 1)) {
+            if (arbiter.key() != null || arbiter.excluded() != null) {
+                frame().context().countIndexScans(arbiter.rows().table(), arbiter.index(), 1);
             }
         }
     }

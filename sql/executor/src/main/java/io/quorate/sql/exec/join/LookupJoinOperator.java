@@ -14,6 +14,7 @@ import io.quorate.sql.exec.scan.IndexReader;
 import io.quorate.sql.exec.scan.KeyRanges;
 import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.exec.scan.RowDecoder;
+import io.quorate.sql.exec.scan.ScanCounts;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
@@ -299,6 +300,10 @@ public final class LookupJoinOperator implements Operator {
                 areFew &= some != null;
                 matches.addAll(some == null ? List.of() : some);
             }
+            if (areFew) {
+                ScanCounts.ofRanges(
+                        table, node.access(), node.access().index(), rangesOf.get(i).size(), frame);
+            }
             pending.add(new Lookup(batch.get(i), areFew ? matches.iterator() : null));
         }
     }
@@ -373,6 +378,7 @@ public final class LookupJoinOperator implements Operator {
         Map<ByteSlice, Match> byKey = HashMap.newHashMap(batch.size());
         List<ByteSlice> wanted = new ArrayList<>(batch.size());
         List<Match> matches = new ArrayList<>(batch.size());
+        long lookups = 0;
         for (long bytes = 0; pending.size() < batch.size() && bytes < BATCH_BYTES_MAX; ) {
             @Nullable Object[] row = batch.get(pending.size());
             List<ByteSlice> keys = KeyRanges.points(table, node.access(), frame, row);
@@ -388,9 +394,12 @@ public final class LookupJoinOperator implements Operator {
                 bytes += key.length();
             }
             pending.add(new Lookup(row, own.iterator()));
+            lookups += keys.size();
         }
         if (!fetch(wanted, matches) || !fetchRows(matches)) {
             pending.clear();
+        } else {
+            frame.context().countIndexScans(table.table(), node.access().index(), lookups);
         }
         if (pending.size() < batch.size()) {
             stream(batch.subList(pending.size(), batch.size()));

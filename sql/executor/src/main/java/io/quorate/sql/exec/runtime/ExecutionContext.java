@@ -4,6 +4,9 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.VersionRange;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.part.IndexDescriptor;
+import io.quorate.sql.catalog.statistics.UsageCounter;
+import io.quorate.sql.catalog.statistics.UsageTally;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.coprocessor.PureContext;
 import io.quorate.sql.exec.spill.Workspace;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keyMeter counts the keys of pushed-down scans: `meter`, or that of a statement that this one runs inside
 /// @param stages has parts of the plan carried out by several nodes; null where all is done here
 /// @param captured takes the changes of published tables; null where there is no session
+/// @param usage counts scans and changed rows. Only a session's is read, so the gateway counts for its stages
 /// @param clusterVersion the active one, which limits what is sent to other nodes
 public record ExecutionContext(
         InternalTransaction transaction,
@@ -40,7 +44,16 @@ public record ExecutionContext(
         @Nullable Stages stages,
         OnDemandLocks onDemandLocks,
         @Nullable CapturedChanges captured,
+        UsageTally usage,
         int clusterVersion) {
+    public void count(TableDescriptor table, UsageCounter.Kind kind) {
+        usage.add(kind.of(table.oid()), 1);
+    }
+
+    public void countIndexScans(TableDescriptor table, IndexDescriptor index, long scans) {
+        usage.add(UsageCounter.ofIndex(table.oid(), index.oid()), scans);
+    }
+
     /// Logs a statement's changes of a table; null if no publication has it.
     public @Nullable TableCapture captureOf(TableDescriptor table) {
         return captured == null || system == null
@@ -67,6 +80,7 @@ public record ExecutionContext(
                 null,
                 OnDemandLocks.NONE,
                 null,
+                new UsageTally(),
                 VersionRange.SUPPORTED.oldest());
     }
 
@@ -92,6 +106,7 @@ public record ExecutionContext(
                 null,
                 OnDemandLocks.NONE,
                 null,
+                new UsageTally(),
                 VersionRange.SUPPORTED.oldest());
     }
 
@@ -109,6 +124,7 @@ public record ExecutionContext(
                 stages,
                 onDemandLocks,
                 captured,
+                usage,
                 clusterVersion);
     }
 
@@ -126,6 +142,7 @@ public record ExecutionContext(
                 stages,
                 onDemandLocks,
                 captured,
+                usage,
                 clusterVersion);
     }
 }

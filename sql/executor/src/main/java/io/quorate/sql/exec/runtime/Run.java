@@ -11,8 +11,6 @@ import io.quorate.sql.plan.explain.Footprint;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.InternalTransaction.InternalView;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The bookkeeping of one run: what is held for it.
@@ -26,7 +24,7 @@ public final class Run {
     private @Nullable InternalView view;
 
     private boolean mayStopEarly;
-    private Map<Long, Long> memberRows = Map.of();
+
     private @Nullable PlanNode root;
 
     /// @param checks shared by the runs that make up one statement
@@ -106,19 +104,6 @@ public final class Run {
         if (several != null) {
             several.finish();
         }
-    }
-
-    /// A row of a partition or inheritor was written through its parent.
-    public void countMemberRow(long table) {
-        if (memberRows.isEmpty()) {
-            memberRows = new TreeMap<>();
-        }
-        memberRows.merge(table, 1L, Long::sum);
-    }
-
-    /// By oid.
-    public Map<Long, Long> memberRows() {
-        return memberRows;
     }
 
     public void noteRoot(PlanNode plan) {

@@ -49,6 +49,9 @@ public final class GatherOperator implements Operator {
     private boolean isPushedDown;
     private boolean isPruned;
 
+    /// Whether an ordinary scan does all the work, and counts itself.
+    private boolean isAtGateway;
+
     /// What neither the probe nor the regions were asked for yet.
     private @Nullable KeyRange rest;
 
@@ -97,9 +100,13 @@ public final class GatherOperator implements Operator {
         } else {
             pushDown(ranges);
         }
+        if (!isAtGateway) {
+            ScanCounts.ofScan(node.scan(), frame);
+        }
     }
 
     private void scanAtGateway() {
+        isAtGateway = true;
         isPushedDown = true;
         scan = frame.operator(node.scan());
         scan.open();

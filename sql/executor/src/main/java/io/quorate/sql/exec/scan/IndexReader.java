@@ -75,26 +75,31 @@ public final class IndexReader {
         switch (access.kind()) {
             case POINTS -> {
                 List<ByteSlice> keys = KeyRanges.points(rows, access, frame, row);
+                frame.context().countIndexScans(rows.table(), access.index(), keys.size());
                 points = (access.reverse() ? keys.reversed() : keys).iterator();
             }
-            case RANGES ->
-                    cursor =
-                            RangeCursor.of(
-                                    transaction,
-                                    access.index(),
-                                    KeyRanges.ranges(rows, access, access.index(), frame, row),
-                                    access.reverse(),
-                                    expectedRows);
+            case RANGES -> {
+                List<KeyRange> ranges = KeyRanges.ranges(rows, access, access.index(), frame, row);
+                ScanCounts.ofRanges(rows, access, access.index(), ranges.size(), frame);
+                cursor =
+                        RangeCursor.of(
+                                transaction,
+                                access.index(),
+                                ranges,
+                                access.reverse(),
+                                expectedRows);
+            }
             case UNION, TERMS -> startSearch(row, expectedRows);
         }
     }
 
     private void startSearch(@Nullable Object[] row, int expectedRows) {
         TermCondition<Scalar> condition = access.search();
-        TermSearch search =
-                condition == null || !frame.admits(access.guard(), row)
-                        ? TermSearch.NOTHING
-                        : TermSearches.of(rows.table(), condition, frame, row);
+        TermSearch search = TermSearch.NOTHING;
+        if (condition != null && frame.admits(access.guard(), row)) {
+            ScanCounts.ofSearch(rows, condition, frame);
+            search = TermSearches.of(rows.table(), condition, frame, row);
+        }
         if (search.query() instanceof TermQuery.All) {
             List<KeyRange> table =
                     Buckets.prefixesOf(rows.table(), access.index()).stream()

@@ -38,6 +38,7 @@ final class IndexUnion implements AutoCloseable {
         sorter = new Sorter(frame.run().workspace(), new RowOrder(List.of(order)));
         for (IndexDescriptor index : access.indexes()) {
             List<KeyRange> ranges = KeyRanges.ranges(rows, access, index, frame, outer);
+            ScanCounts.ofRanges(rows, access, index, ranges.size(), frame);
             try (RowCursor entries =
                     RangeCursor.of(frame.context().transaction(), index, ranges, false, 0)) {
                 for (KeyValue entry = entries.next(); entry != null; entry = entries.next()) {

@@ -9,6 +9,8 @@ import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.plan.PlanNode;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the rows that other nodes made of a part of the plan. Where they cannot, it is carried out here
@@ -30,7 +32,11 @@ public final class StagedOperator implements Operator {
         Stages stages = context.stages();
         // The other nodes do not know what the transaction wrote.
         if (stages != null && !context.transaction().hasWrites()) {
-            rows = stages.run(node, new Gateway(), context);
+            Gateway gateway = new Gateway();
+            rows = stages.run(node, gateway, context);
+            if (rows != null) {
+                gateway.scans.forEach(scan -> ScanCounts.ofScan(scan, frame));
+            }
         }
         if (rows == null) {
             instead = frame.operator(node.input());
@@ -39,8 +45,12 @@ public final class StagedOperator implements Operator {
     }
 
     private final class Gateway implements Stages.Gateway {
+        /// Those that tasks perform.
+        private final List<PlanNode.Scan> scans = new ArrayList<>();
+
         @Override
         public @Nullable Fragment fragment(PlanNode.Gather gather) {
+            scans.add(gather.scan());
             return Gathering.fragment(gather, frame);
         }
 

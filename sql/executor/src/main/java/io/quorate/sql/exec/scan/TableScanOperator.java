@@ -18,20 +18,23 @@ import org.jspecify.annotations.Nullable;
 /// Reads a table in the order of its keys.
 public final class TableScanOperator implements Operator {
     private final PlanNode.TableScan node;
-    private final KeyRange range;
+
+    /// Null for the whole table.
+    private final @Nullable KeyRange part;
+
     private final Frame frame;
     private final RowDecoder decoder;
     private int expectedRows;
     private @Nullable RowCursor cursor;
 
     public TableScanOperator(PlanNode.TableScan node, Frame frame) {
-        this(node, rangeOf(node), frame);
+        this(node, null, frame);
     }
 
-    /// Reads part of the table.
-    TableScanOperator(PlanNode.TableScan node, KeyRange range, Frame frame) {
+    /// Reads part of a scan that the caller has counted.
+    TableScanOperator(PlanNode.TableScan node, @Nullable KeyRange part, Frame frame) {
         this.node = node;
-        this.range = range;
+        this.part = part;
         this.frame = frame;
         this.decoder = new RowDecoder(node.table(), null, node.withKey(), node.filter(), frame);
     }
@@ -54,7 +57,13 @@ public final class TableScanOperator implements Operator {
     @Override
     public void open() {
         if (frame.admits(node.guard(), Evaluator.NO_ROW)) {
-            cursor = frame.context().transaction().scan(range, false, expectedRows);
+            if (part == null) {
+                ScanCounts.ofScan(node, frame);
+            }
+            cursor =
+                    frame.context()
+                            .transaction()
+                            .scan(part == null ? rangeOf(node) : part, false, expectedRows);
         }
     }
 

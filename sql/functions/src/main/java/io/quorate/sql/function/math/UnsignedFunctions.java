@@ -3,17 +3,20 @@ package io.quorate.sql.function.math;
 import static io.quorate.sql.function.registry.Args.longAt;
 import static io.quorate.sql.function.registry.Args.numericAt;
 
+import io.quorate.common.check.Check;
 import io.quorate.sql.function.registry.Comparisons;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.numeric.Numeric;
+import io.quorate.sql.type.value.XidSnapshot;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
 
 /// Operators and functions of positions in a log and of the numbers of transactions. A transaction's
-/// number is the timestamp at which it began, which no other one has.
+/// number is a timestamp, which no other one has.
 public final class UnsignedFunctions {
     private static final BigInteger LIMIT = BigInteger.ONE.shiftLeft(Long.SIZE);
 
@@ -42,6 +45,17 @@ public final class UnsignedFunctions {
         registry.function("numeric_pg_lsn", (c, a) -> ofNumeric(numericAt(a, 0)));
         registry.function("pg_current_xact_id", (c, a) -> c.transactionId(false));
         registry.function("pg_current_xact_id_if_assigned", (c, a) -> c.transactionId(true));
+        registry.function(
+                "pg_current_snapshot", (c, a) -> c.catalog().describe("pg_current_snapshot", a));
+        registry.function("pg_snapshot_xmin", (c, a) -> snapshotAt(a, 0).xmin());
+        registry.function("pg_snapshot_xmax", (c, a) -> snapshotAt(a, 0).xmax());
+        registry.function("pg_snapshot_xip", (c, a) -> snapshotAt(a, 0).running().iterator());
+        registry.function(
+                "pg_visible_in_snapshot", (c, a) -> snapshotAt(a, 1).isVisible(longAt(a, 0)));
+    }
+
+    private static XidSnapshot snapshotAt(@Nullable Object[] arguments, int position) {
+        return (XidSnapshot) Check.present(arguments[position], "the function is strict");
     }
 
     private static BigInteger unsigned(long value) {

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonOrder;
 import io.quorate.sql.type.BitString;
+import io.quorate.sql.type.SnapshotTypes;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.StringTypes;
@@ -27,7 +28,9 @@ public final class Datums {
         SqlType element = type.element();
         return element != null
                 ? isComparable(element)
-                : type.kind() != TypeKind.JSON && type.kind() != TypeKind.JSONPATH;
+                : type.kind() != TypeKind.JSON
+                        && type.kind() != TypeKind.JSONPATH
+                        && !SnapshotTypes.contains(type);
     }
 
     /// Negative, zero or positive as PostgreSQL's default btree order has it.

@@ -3,6 +3,7 @@ package io.quorate.sql.type.value;
 import io.quorate.common.check.Check;
 import io.quorate.sql.type.ExtensionTypes;
 import io.quorate.sql.type.NetworkTypes;
+import io.quorate.sql.type.SnapshotTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TextSearchTypes;
 import io.quorate.sql.type.ValueForm;
@@ -17,13 +18,24 @@ import java.util.Map;
 public final class ValueForms {
     private static final Map<Integer, ValueForm<?>> FORMS =
             Map.of(
-                    ExtensionTypes.HSTORE.oid(), new HstoreForm(),
-                    TextSearchTypes.TSVECTOR.oid(), new TsVectorForm(),
-                    TextSearchTypes.TSQUERY.oid(), new TsQueryForm(),
-                    NetworkTypes.INET.oid(), new InetForm(NetworkTypes.INET),
-                    NetworkTypes.CIDR.oid(), new InetForm(NetworkTypes.CIDR),
-                    NetworkTypes.MACADDR.oid(), new MacAddressForm(NetworkTypes.MACADDR),
-                    NetworkTypes.MACADDR8.oid(), new MacAddressForm(NetworkTypes.MACADDR8));
+                    ExtensionTypes.HSTORE.oid(),
+                    new HstoreForm(),
+                    TextSearchTypes.TSVECTOR.oid(),
+                    new TsVectorForm(),
+                    TextSearchTypes.TSQUERY.oid(),
+                    new TsQueryForm(),
+                    SnapshotTypes.PG_SNAPSHOT.oid(),
+                    new XidSnapshotForm(),
+                    SnapshotTypes.TXID_SNAPSHOT.oid(),
+                    new XidSnapshotForm(),
+                    NetworkTypes.INET.oid(),
+                    new InetForm(NetworkTypes.INET),
+                    NetworkTypes.CIDR.oid(),
+                    new InetForm(NetworkTypes.CIDR),
+                    NetworkTypes.MACADDR.oid(),
+                    new MacAddressForm(NetworkTypes.MACADDR),
+                    NetworkTypes.MACADDR8.oid(),
+                    new MacAddressForm(NetworkTypes.MACADDR8));
 
     private ValueForms() {}
 

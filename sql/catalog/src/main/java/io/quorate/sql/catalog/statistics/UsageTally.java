@@ -1,0 +1,67 @@
+package io.quorate.sql.catalog.statistics;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Sums usage counts for one thread. The counts of an attempt are kept apart, so that a retry can discard them.
+public final class UsageTally {
+    /// Those of the innermost attempt.
+    private Map<UsageCounter, long[]> counts = new LinkedHashMap<>();
+
+    private final Deque<Map<UsageCounter, long[]>> outer = new ArrayDeque<>(0);
+
+    public record Count(UsageCounter counter, long value) {}
+
+    public void add(UsageCounter counter, long value) {
+        if (value > 0) {
+            counts.computeIfAbsent(counter, _ -> new long[1])[0] += value;
+        }
+    }
+
+    public void addAll(List<Count> more) {
+        for (Count count : more) {
+            add(count.counter(), count.value());
+        }
+    }
+
+    public long get(UsageCounter counter) {
+        long[] value = counts.get(counter);
+        return value == null ? 0 : value[0];
+    }
+
+    /// Attempts nest, and each needs its [#endAttempt].
+    public void beginAttempt() {
+        outer.addLast(counts);
+        counts = new LinkedHashMap<>();
+    }
+
+    public void restartAttempt() {
+        counts.clear();
+    }
+
+    /// Keeps the attempt's counts.
+    public void endAttempt() {
+        Map<UsageCounter, long[]> inner = counts;
+        Map<UsageCounter, long[]> before = outer.removeLast();
+        if (!before.isEmpty()) {
+            counts = before;
+            inner.forEach((counter, value) -> add(counter, value[0]));
+        }
+    }
+
+    /// Removes and returns the counts that no retry can discard.
+    public List<Count> take() {
+        Map<UsageCounter, long[]> kept = outer.isEmpty() ? counts : outer.getFirst();
+        if (kept.isEmpty()) {
+            return List.of();
+        }
+        List<Count> taken = new ArrayList<>(kept.size());
+        kept.forEach((counter, value) -> taken.add(new Count(counter, value[0])));
+        kept.clear();
+        return taken;
+    }
+}

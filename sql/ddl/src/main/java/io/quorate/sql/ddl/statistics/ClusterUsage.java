@@ -1,0 +1,265 @@
+package io.quorate.sql.ddl.statistics;
+
+import io.quorate.common.broadcast.Broadcast;
+import io.quorate.common.codec.Codecs;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.Service;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.version.ClusterFeature;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.statistics.UsageCounter;
+import io.quorate.sql.catalog.statistics.UsageTally;
+import io.quorate.sql.catalog.statistics.UsageTally.Count;
+import io.quorate.sql.catalog.statistics.UsageTotals;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.txn.internal.NodeTransactions;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sums the usage counters of all nodes, for automatic ANALYZE and the `pg_stat` views.
+///
+/// Each node counts in memory and saves in the background. A reader first has all nodes save, and then reads only what is
+/// saved, so a value that it has seen survives any restart.
+public final class ClusterUsage {
+    private static final Logger log = LoggerFactory.getLogger(ClusterUsage.class);
+    private static final long TICK_NANOS = 1_000_000_000L;
+    private static final int TICKS_PER_SAVE = 60;
+    private static final int TICKS_PER_SWEEP = 3_600;
+    private static final long SAVE_NANOS = 2_500_000_000L;
+    private static final long CALL_NANOS = 3_000_000_000L;
+
+    /// The last nodes of a cluster to stop have no majority to save with.
+    private static final long STOP_NANOS = 300_000_000L;
+
+    private static final Service<Request, Reply> SERVICE =
+            new Service<>(
+                    "usage", Codecs.versioned(1, Request.class), Codecs.versioned(1, Reply.class));
+
+    private final Env env;
+    private final SchemaManager schemas;
+    private final Supplier<List<NodeId>> nodes;
+    private final BooleanSupplier isLockHost;
+    private final NodeUsage counters = new NodeUsage();
+    private final UsageStore store;
+    private final Cancellation stopping = new Cancellation();
+
+    /// Taken from the counters, and not known to be saved. Owned by the running save.
+    private final Deque<UsageStore.Batch> unsaved = new ArrayDeque<>();
+
+    /// Whether the last save that was asked for has succeeded. Guarded by this, as is the next field.
+    private Promise<Boolean> lastSave = Promise.completed(true);
+
+    private boolean hasLastSaveBegun = true;
+
+    /// The ordinals are sent between nodes.
+    enum Request {
+        LIST_CHANGES,
+        SAVE,
+        SAVE_FOR_RESET
+    }
+
+    record Reply(List<NodeUsage.Changes> changes, boolean isSaved) {}
+
+    /// @param isLockHost true on the one node that deletes the counters of dropped objects
+    public ClusterUsage(
+            SchemaManager schemas,
+            NodeTransactions transactions,
+            Supplier<List<NodeId>> nodes,
+            BooleanSupplier isLockHost) {
+        this.schemas = schemas;
+        this.nodes = nodes;
+        this.isLockHost = isLockHost;
+        env = schemas.env();
+        store = new UsageStore(env.node(), transactions);
+    }
+
+    public void start() {
+        env.network().serve(SERVICE, (_, request) -> handle(request));
+        env.tasks().start("usage", () -> stopping.run(env, this::keepSaving));
+    }
+
+    public void stop() {
+        save().await(env, STOP_NANOS);
+        stopping.cancel("the node is stopping");
+    }
+
+    public void countDeadlock(long database) {
+        add(new Count(UsageCounter.Kind.DEADLOCKS.of(database), 1));
+    }
+
+    /// See [NodeUsage#add].
+    boolean add(Count count) {
+        return counters.add(count, schemas.catalog());
+    }
+
+    /// See [NodeUsage#addInitial].
+    boolean addInitial(Count count) {
+        return counters.addInitial(count, schemas.catalog());
+    }
+
+    void addUnanalyzed(long table, long rows) {
+        counters.addUnanalyzed(table, rows, schemas.catalog());
+    }
+
+    /// By table, the rows that have changed since it was analyzed, on the nodes that answer. During a rolling upgrade each
+    /// node goes by its own.
+    SortedMap<Long, Long> changedRows(Catalog catalog) {
+        SortedMap<Long, Long> sums = new TreeMap<>();
+        for (Reply reply :
+                ask(isActive() ? nodes.get() : List.of(env.node()), Request.LIST_CHANGES)
+                        .values()) {
+            for (NodeUsage.Changes changes : reply.changes()) {
+                if (changes.analyzedMillis()
+                        == NodeUsage.analyzedMillis(catalog.table(changes.table()))) {
+                    sums.merge(changes.table(), changes.rows(), Long::sum);
+                }
+            }
+        }
+        return sums;
+    }
+
+    /// See [UsageStore#read].
+    ///
+    /// @param onUnsaved takes each node whose latest counts are missing
+    UsageTotals read(long scope, UsageTally own, Consumer<NodeId> onUnsaved) {
+        if (!isActive()) {
+            return UsageTotals.UNKNOWN;
+        }
+        saveAll(Request.SAVE, onUnsaved);
+        return store.read(scope, own);
+    }
+
+    /// @param onUnsaved takes each node that may still add older counts
+    void reset(long database, Predicate<UsageCounter> which, Consumer<NodeId> onUnsaved) {
+        ClusterFeature.USAGE_COUNTERS.require(env);
+        saveAll(Request.SAVE_FOR_RESET, onUnsaved);
+        store.reset(database, which);
+    }
+
+    private boolean isActive() {
+        return ClusterFeature.USAGE_COUNTERS.isActive(env);
+    }
+
+    private void saveAll(Request request, Consumer<NodeId> onUnsaved) {
+        List<NodeId> all = nodes.get();
+        Map<NodeId, Reply> replies = ask(all, request);
+        Cancellation.check();
+        for (NodeId node : all) {
+            Reply reply = replies.get(node);
+            if (reply == null || !reply.isSaved()) {
+                onUnsaved.accept(node);
+            }
+        }
+    }
+
+    private Map<NodeId, Reply> ask(List<NodeId> asked, Request request) {
+        return new Broadcast<>(env, SERVICE, CALL_NANOS, this::handle).ask(asked, request);
+    }
+
+    private Reply handle(Request request) {
+        if (request == Request.LIST_CHANGES) {
+            Catalog catalog = schemas.leases().current();
+            return new Reply(catalog == null ? List.of() : counters.changes(catalog), false);
+        }
+        boolean isSaved = Boolean.TRUE.equals(save().await(env, SAVE_NANOS));
+        if (request == Request.SAVE_FOR_RESET) {
+            counters.noteReset();
+        }
+        return new Reply(List.of(), isSaved);
+    }
+
+    private void keepSaving() {
+        for (long tick = 1; !stopping.isCancelled(); tick++) {
+            if (tick % TICKS_PER_SAVE == 0
+                    || (isActive() && (hasFailed() || counters.hasUnsavedFirstUse()))) {
+                save().awaitUnlessCancelled();
+            }
+            if (tick % TICKS_PER_SWEEP == 0 && isActive() && isLockHost.getAsBoolean()) {
+                attempt(() -> store.removeDropped(schemas::reload));
+            }
+            Cancellation.sleep(env, TICK_NANOS);
+        }
+    }
+
+    private synchronized boolean hasFailed() {
+        return Boolean.FALSE.equals(lastSave.peek());
+    }
+
+    /// Saves all counts so far on another thread. One save runs at a time, and callers share the next.
+    private Promise<Boolean> save() {
+        Promise<Boolean> earlier;
+        Promise<Boolean> result = new Promise<>();
+        synchronized (this) {
+            if (!hasLastSaveBegun) {
+                return lastSave;
+            }
+            earlier = lastSave;
+            lastSave = result;
+            hasLastSaveBegun = false;
+        }
+        env.tasks()
+                .start(
+                        "usage-save",
+                        () -> {
+                            earlier.await();
+                            synchronized (this) {
+                                hasLastSaveBegun = true;
+                            }
+                            stopping.run(env, () -> attempt(() -> result.complete(saveNow())));
+                            result.complete(false);
+                        });
+        return result;
+    }
+
+    private boolean saveNow() {
+        Catalog catalog = schemas.leases().current();
+        if (catalog == null) {
+            return true;
+        }
+        counters.removeDropped(catalog);
+        if (!isActive()) {
+            return false;
+        }
+        saveBatches();
+        List<Count> counts = counters.takeUnsaved();
+        // Only a catalog from after the counts has all their tables.
+        unsaved.addAll(store.batchesOf(counts, schemas.catalog()));
+        saveBatches();
+        return true;
+    }
+
+    private void saveBatches() {
+        while (!unsaved.isEmpty()) {
+            store.add(unsaved.getFirst());
+            unsaved.removeFirst();
+        }
+    }
+
+    private void attempt(Runnable work) {
+        env.tasks()
+                .attempt(
+                        "usage",
+                        () -> {
+                            try {
+                                work.run();
+                            } catch (QuorateException error) {
+                                log.debug(
+                                        "usage counters are written later reason=\"{}\"",
+                                        error.message());
+                            }
+                        });
+    }
+}

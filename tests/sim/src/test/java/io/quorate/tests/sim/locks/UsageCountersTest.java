@@ -1,0 +1,121 @@
+package io.quorate.tests.sim.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The counters of the `pg_stat` views cover all nodes, count each statement once, and survive crashes.
+class UsageCountersTest {
+    private static final String TABLE =
+            "SELECT seq_scan, idx_scan, n_tup_ins, n_tup_upd, n_tup_del FROM pg_stat_user_tables";
+    private static final String INDEX =
+            "SELECT idx_scan FROM pg_stat_user_indexes WHERE indexrelname = 't_k'";
+    private static final String OF_DATABASE =
+            " FROM pg_stat_database WHERE datname = current_database()";
+
+    private final SimulatedDatabase database =
+            new SimulatedDatabase(Long.getLong("quorate.seed", 1));
+    private final List<NodeId> remote = database.others(database.host());
+    private final Session a = database.connect(database.host());
+    private final Session b = database.connect(remote.getFirst());
+    private final Session c = database.connect(remote.getLast());
+
+    @BeforeEach
+    void fill() {
+        a.run("CREATE TABLE t (id int PRIMARY KEY, k int, n int); CREATE INDEX t_k ON t (k)");
+        a.run("INSERT INTO t SELECT g, g, 0 FROM generate_series(1, 9) g; SELECT pg_stat_reset()");
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void statementsCountOnceWhereverTheyRun() {
+        for (Session session : List.of(a, b, c)) {
+            session.run(
+                    "SELECT n FROM t WHERE id = 1; SELECT n FROM t WHERE k = 1; SELECT sum(n) FROM t");
+            session.run("INSERT INTO t VALUES (10); BEGIN; UPDATE t SET n = 1 WHERE k = 2; COMMIT");
+            session.run("COPY t FROM STDIN < 11,0,0 12,0,0; DELETE FROM t WHERE id > 9");
+            assertThat(session.ask("UPDATE t SET n = 1 / n WHERE k = 3")).isEqualTo("ERROR 22012");
+        }
+        assertThat(database.metric(remote.getFirst(), "quorate_sql_forwarded_total")).isPositive();
+        assertThat(b.ask("SELECT xact_commit, xact_rollback" + OF_DATABASE)).isEqualTo("22|3");
+        assertThat(c.ask(TABLE)).isEqualTo("3|15|9|3|9");
+        assertThat(a.ask(INDEX)).isEqualTo("9");
+
+        b.run("ALTER TABLE t SPLIT AT (5); SELECT pg_stat_reset(); SET distributed_queries = on");
+        assertThat(b.ask("EXPLAIN ANALYZE SELECT count(*) FROM t x JOIN t y USING (n)"))
+                .containsIgnoringCase("tasks");
+        c.run("BEGIN; TRUNCATE t; COPY t FROM STDIN < 1,0,0 2,0,0; COMMIT");
+        assertThat(a.ask(TABLE)).isEqualTo("2|0|2|0|0");
+    }
+
+    @Test
+    void retriesAfterConflictsDoNotCount() {
+        String updates =
+                String.join(
+                        "; ", Collections.nCopies(10, "UPDATE t SET n = n + 1 WHERE k IN (1, 2)"));
+        List.of(a, b, c).forEach(session -> session.send(updates));
+        List.of(a, b, c).forEach(session -> assertThat(session.answer()).isEmpty());
+        assertThat(b.ask(TABLE)).isEqualTo("0|60|0|60|0");
+        assertThat(b.ask("SELECT xact_rollback" + OF_DATABASE)).isEqualTo("0");
+    }
+
+    @Test
+    void deadlocksOnRowsAndAdvisoryLocksCount() {
+        for (String lock :
+                List.of("UPDATE t SET n = 1 WHERE id = %d", "SELECT pg_advisory_xact_lock(%d)")) {
+            b.run("BEGIN; " + lock.formatted(1));
+            c.run("BEGIN; " + lock.formatted(2));
+            b.send(lock.formatted(2));
+            c.send(lock.formatted(1));
+            assertThat(List.of(b.answer(), c.answer())).containsOnlyOnce("ERROR 40P01");
+            b.run("ROLLBACK");
+            c.run("ROLLBACK");
+        }
+        assertThat(a.ask("SELECT deadlocks" + OF_DATABASE)).isEqualTo("2");
+    }
+
+    @Test
+    void anIndexStaysUsedAfterACrash() {
+        b.run("SELECT n FROM t WHERE k = 1; SELECT pg_stat_reset(); SELECT n FROM t WHERE k = 1");
+        database.world.runFor(Duration.ofMillis(1_500));
+        database.machine(remote.getFirst()).kill();
+        c.run("SELECT n FROM t WHERE k = 1");
+        assertThat(a.ask(INDEX)).isEqualTo("2");
+        assertThat(a.notices()).singleElement().asString().endsWith("are missing");
+
+        database.machine(remote.getFirst()).restart();
+        database.awaitOpen();
+        Cluster.NODES.forEach(database.cluster::losePowerAndRestart);
+        database.awaitOpen();
+        assertThat(database.connect(remote.getFirst()).ask("SELECT n FROM t WHERE k = 1; " + INDEX))
+                .isEqualTo("3");
+    }
+
+    @Test
+    void aSaveWhoseAnswerIsLostCountsOnce() {
+        NodeId node = remote.getFirst();
+        for (int round = 1; round <= (Boolean.getBoolean("quorate.full") ? 40 : 2); round++) {
+            b.run("SELECT n FROM t WHERE k = 1");
+            b.send(INDEX);
+            database.world.runFor(Duration.ofNanos(250_000L * round));
+            database.isolate(node);
+            database.world.runFor(Duration.ofSeconds(25));
+            database.world.network().heal();
+            database.world.runFor(Duration.ofSeconds(5));
+            b.answer();
+            assertThat(a.ask(INDEX)).isEqualTo("" + round);
+        }
+    }
+}
