@@ -85,7 +85,7 @@ final class HealthEvents {
             case SLOW_LINKS ->
                     "the links of "
                             + self
-                            + " are slow: they delay a round trip to a majority by "
+                            + " are slow: they delay a round trip by up to "
                             + figures.delayMicros() / 1_000
                             + " ms";
         };

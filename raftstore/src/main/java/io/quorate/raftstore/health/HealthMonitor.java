@@ -153,7 +153,7 @@ public final class HealthMonitor implements HealthModel {
         Heartbeats joined = heartbeats;
         Verdict before = verdict;
         if (joined == null) {
-            verdict = judge.round(new Figures(vitals, 0, 0, 0), List.of(), 1, false);
+            verdict = judge.round(new Figures(vitals, 0, 0, 0, 0), List.of(), 1, false);
         } else {
             SortedMap<NodeId, Report> reports = joined.reports();
             List<Figures> others =
@@ -185,6 +185,10 @@ public final class HealthMonitor implements HealthModel {
                         "quorate_raftstore_disk_pending_sync_millis",
                         () -> vitals().pendingSyncMillis());
         env.metrics().gauge("quorate_raftstore_pause_millis", () -> vitals().pauseMillis());
+        env.metrics()
+                .gauge(
+                        "quorate_raftstore_majority_round_trip_micros",
+                        () -> verdict.figures().majorityMicros());
         env.metrics().gauge("quorate_raftstore_disk_slow", () -> flag(Fault.SLOW_DISK));
         env.metrics().gauge("quorate_raftstore_disk_stalled", () -> flag(Fault.STALLED_DISK));
         env.metrics().gauge("quorate_raftstore_pausing", () -> flag(Fault.PAUSES));

@@ -68,10 +68,7 @@ public final class Heartbeats {
         env.network().serve(HeartbeatWire.GREETING, this::answerGreeting);
         env.network().serve(HeartbeatWire.HEARTBEAT, this::answer);
         env.network().serve(HeartbeatWire.LINK_TEST, (_, _) -> testLinks());
-        env.metrics()
-                .gauge(
-                        "quorate_raftstore_majority_round_trip_micros",
-                        () -> Peers.toMajority(roundTrips(), members()));
+
         env.metrics()
                 .gauge(
                         "quorate_raftstore_longest_round_trip_micros",

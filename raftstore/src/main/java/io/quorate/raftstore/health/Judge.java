@@ -17,7 +17,7 @@ final class Judge {
     private static final long SLOW_LINK_MICROS = 50_000;
 
     /// A node is worse off than another from this multiple of the other's figure.
-    private static final int WORSE_FACTOR = 4;
+    static final int WORSE_FACTOR = 4;
 
     /// Load causes delays too, and would follow the leaders. So the thresholds of a busy node are this much higher.
     private static final int BUSY_FACTOR = 4;
@@ -104,17 +104,17 @@ final class Judge {
         };
     }
 
-    /// A broken link has two ends, which may be a majority. One node that serves more peers is then the better leader.
+    /// A bad link has two ends, which may be a majority. So one node with better links is enough.
     private static boolean isWorse(
             Fault fault, Figures own, List<Figures> others, int members, int factor) {
         long mine = measure(fault, own);
-        return fault == Fault.BROKEN_LINKS
-                ? others.stream().anyMatch(other -> measure(fault, other) < mine)
-                : 2
-                                * others.stream()
-                                        .filter(other -> factor * measure(fault, other) <= mine)
-                                        .count()
-                        > members;
+        long farBetter =
+                others.stream().filter(other -> factor * measure(fault, other) <= mine).count();
+        return switch (fault) {
+            case BROKEN_LINKS -> others.stream().anyMatch(other -> measure(fault, other) < mine);
+            case SLOW_LINKS -> farBetter > 0;
+            case STALLED_DISK, SLOW_DISK, PAUSES -> 2 * farBetter > members;
+        };
     }
 
     private static long measure(Fault fault, Figures figures) {

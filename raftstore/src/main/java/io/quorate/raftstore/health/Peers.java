@@ -139,7 +139,8 @@ final class Peers {
     synchronized Figures figures(
             Vitals vitals, SortedMap<NodeId, Report> reports, ClusterMap map, boolean isPreferred) {
         List<NodeId> members = map.members();
-        List<Long> delays = new ArrayList<>();
+        List<Long> roundTrips = new ArrayList<>();
+        long delayMicros = 0;
         int broken = 0;
         int unserved = 0;
         for (NodeId node : members) {
@@ -149,23 +150,35 @@ final class Peers {
             }
             Long micros = contact.roundTripMicros();
             if (micros != null) {
-                boolean isNear = zoneOf(map, node).equals(zoneOf(map, self));
-                delays.add(
-                        isNear
-                                ? micros
-                                : Math.max(0, micros - peer(node).distanceMicros(isPreferred)));
+                roundTrips.add(micros);
             }
             Report report = reports.get(node);
+            if (report != null && micros != null) {
+                boolean isNear = zoneOf(map, node).equals(zoneOf(map, self));
+                long distanceMicros = isNear ? 0 : peer(node).distanceMicros(isPreferred);
+                delayMicros = Math.max(delayMicros, blamedMicros(micros, report) - distanceMicros);
+            }
             if (report != null && (micros == null || report.misses(self))) {
                 broken++;
                 unserved += report.reachesMajorityOf(members.size()) ? 1 : 0;
             }
         }
-        return new Figures(vitals, toMajority(delays, members.size()), broken, unserved);
+        return new Figures(
+                vitals, toMajority(roundTrips, members.size()), delayMicros, broken, unserved);
+    }
+
+    /// The round trip that both ends of a link have measured; 0 if the peer is about as slow to reach any majority.
+    private long blamedMicros(long ownMicros, Report peer) {
+        Contact back = peer.contacts().get(self);
+        Long peerMicros = back == null ? null : back.roundTripMicros();
+        long micros = peerMicros == null ? 0 : Math.min(ownMicros, peerMicros);
+        return Judge.WORSE_FACTOR * peer.verdict().figures().majorityMicros() <= micros
+                ? micros
+                : 0;
     }
 
     /// The time in which enough peers answer for a majority, or else all that do.
-    static long toMajority(List<Long> roundTrips, int members) {
+    private static long toMajority(List<Long> roundTrips, int members) {
         return roundTrips.stream().sorted().limit(members / 2).reduce(0L, Math::max);
     }
 

@@ -52,7 +52,7 @@ public record ClusterHealth(SortedMap<NodeId, Member> members) {
         SLOW_DISK("slow disk"),
         /// The process keeps pausing, or gets too little processor time.
         PAUSES("pauses"),
-        /// Its round trip to a majority is far longer than that of most nodes.
+        /// Takes far longer to reach some node than that node takes to reach a majority.
         SLOW_LINKS("slow links");
 
         private final String label;

@@ -77,13 +77,14 @@ class HealthModelTest {
     }
 
     @Test
-    void aRoundTripOfMoreThanARoundIsMeasured() {
+    void oneSlowLinkIsMeasuredAndCountsAgainstBothEnds() {
         start(3);
         world.network().delay(id(2), id(3), Duration.ofMillis(800));
-        run(10);
+        run(14);
         ClusterHealth health = stores.get(1).clusterHealth();
         assertThat(health.link(id(2), id(3)).roundTripMicros()).isBetween(1_500_000L, 1_700_000L);
         assertThat(broken(health)).isEmpty();
+        assertThat(worseOff(stores.get(1))).containsExactly(2, 3);
     }
 
     @Test

@@ -59,7 +59,7 @@ class JudgeTest {
     @Test
     void aBusyNodeIsExcusedOnlyModerateDelays() {
         isBusy = true;
-        Figures loaded = new Figures(new Vitals(250_000, 0, 250), 120_000, 0, 0);
+        Figures loaded = new Figures(new Vitals(250_000, 0, 250), 0, 120_000, 0, 0);
         assertThat(after(20, loaded, WELL, WELL).faults()).isEmpty();
         assertThat(after(5, disk(700), WELL, WELL).handicap()).isEqualTo(Fault.SLOW_DISK);
     }
@@ -102,15 +102,15 @@ class JudgeTest {
 
     private static Figures with(Fault fault) {
         return switch (fault) {
-            case STALLED_DISK -> new Figures(new Vitals(0, 6_000, 0), 0, 0, 0);
-            case BROKEN_LINKS -> new Figures(WELL.vitals(), 0, 1, 1);
+            case STALLED_DISK -> new Figures(new Vitals(0, 6_000, 0), 0, 0, 0, 0);
+            case BROKEN_LINKS -> new Figures(WELL.vitals(), 0, 0, 1, 1);
             case SLOW_DISK -> disk(700);
-            case PAUSES -> new Figures(new Vitals(0, 0, 500), 0, 0, 0);
-            case SLOW_LINKS -> new Figures(WELL.vitals(), 400_000, 0, 0);
+            case PAUSES -> new Figures(new Vitals(0, 0, 500), 0, 0, 0, 0);
+            case SLOW_LINKS -> new Figures(WELL.vitals(), 0, 400_000, 0, 0);
         };
     }
 
     private static Figures disk(long syncMillis) {
-        return new Figures(new Vitals(1_000 * syncMillis, 0, 0), 500, 0, 0);
+        return new Figures(new Vitals(1_000 * syncMillis, 0, 0), 0, 500, 0, 0);
     }
 }

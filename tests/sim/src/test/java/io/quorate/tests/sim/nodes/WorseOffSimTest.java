@@ -69,6 +69,15 @@ class WorseOffSimTest extends SqlOnNodes {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void theNodeBesideOneSlowLinkLeads() {
+        world.network().delay(HOME, SECOND, Duration.ofMillis(200));
+        awaitLeader(THIRD);
+        assertAllServe();
+        assertNothingMoves(40);
+    }
+
+    @Test
     void nothingMovesWhenAllBecomeSlowOrRecover() {
         Cluster.NODES.forEach(this::slowDisk);
         inject(Fault.SLOW_LINKS);
@@ -103,6 +112,7 @@ class WorseOffSimTest extends SqlOnNodes {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void aDrainHandsOverToTheNodeThatIsBetterOff() {
         slowDisk(SECOND);
         pass(12);
