@@ -58,12 +58,12 @@ final class NodeStatements {
                     OutputColumn.computed("memory_max_bytes", SqlType.INT8),
                     OutputColumn.computed("disk_free_bytes", SqlType.INT8),
                     OutputColumn.computed("version", SqlType.TEXT),
+                    OutputColumn.computed("upgrade_held", SqlType.BOOL),
                     OutputColumn.computed("sync_ms", SqlType.FLOAT8),
                     OutputColumn.computed("pause_ms", SqlType.INT8),
                     OutputColumn.computed("round_trip_ms", SqlType.FLOAT8),
                     OutputColumn.computed("broken_links", SqlType.TEXT),
                     OutputColumn.computed("avoided_for", SqlType.TEXT),
-                    OutputColumn.computed("upgrade_held", SqlType.BOOL),
                     OutputColumn.computed("problems", SqlType.TEXT));
 
     private static final long CALL_NANOS = 10_000_000_000L;
@@ -133,12 +133,12 @@ final class NodeStatements {
                         host == null ? null : host.memoryBytesMax(),
                         host == null ? null : host.diskFreeBytes(),
                         host == null ? null : host.release(),
+                        answers ? holders.contains(node.id()) : null,
                         vitals == null ? null : vitals.syncMicros() / 1000.0,
                         vitals == null ? null : vitals.pauseMillis(),
                         roundTripMicros == null ? null : roundTripMicros / 1000.0,
                         disconnected.isEmpty() ? null : String.join(",", disconnected),
                         handicap == null ? null : handicap.label(),
-                        answers ? holders.contains(node.id()) : null,
                         problems.isEmpty() ? null : String.join("; ", problems)
                     });
         }
