@@ -3,6 +3,7 @@ package io.quorate.sql.ddl.legacy;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
@@ -20,6 +21,7 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the DDL statements on partitions in shared storage. A statement that this form cannot express converts the table
@@ -172,5 +174,18 @@ public final class SharedPartitions {
         return relation != null
                 && relation.stored() instanceof TableDescriptor table
                 && table.partitioning() != null;
+    }
+
+    /// Warns of the partitions in a restored schema whose tables are not restored.
+    public static void warnIfLeftOut(
+            String schema, Set<Long> restored, Schema past, DdlSession session) {
+        for (TablePart part : past.parts()) {
+            if (part.schema().equals(schema) && !restored.contains(part.table().oid())) {
+                session.warn(
+                        "01000",
+                        "partition \"%s\" is stored in table \"%s\", and is not restored"
+                                .formatted(part.name(), part.table().name()));
+            }
+        }
     }
 }

@@ -6,8 +6,8 @@ import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.part.RightsDescriptor;
+import io.quorate.sql.ddl.legacy.SharedPartitions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -25,15 +25,8 @@ record RestoredSchemas(Schema past, Schema live, RestoredRoles roles, DdlSession
         Map<Long, Long> oids = new TreeMap<>();
         for (RestoreSet.WholeSchema schema : set.schemas()) {
             oids.put(schema.old().oid(), put(schema, keepsIds, isPrivate));
-            for (TablePart part : past.parts()) {
-                if (part.schema().equals(schema.old().name())
-                        && !set.members().containsKey(part.table().oid())) {
-                    session.warn(
-                            "01000",
-                            "partition \"%s\" is stored in table \"%s\", and is not restored"
-                                    .formatted(part.name(), part.table().name()));
-                }
-            }
+            SharedPartitions.warnIfLeftOut(
+                    schema.old().name(), set.members().keySet(), past, session);
         }
         for (RestoreSet.Member member : set.members().values()) {
             String target = member.root().newSchema();

@@ -36,6 +36,27 @@ final class BodyUpgradeTest {
     }
 
     @Test
+    void aSchemaThatWasDroppedBeforeTheUpgradeReturnsAsACopy() {
+        scenario.startAs(new VersionRange(2, 3));
+        scenario.followHistoryRetention();
+        Connection old = scenario.connect(1);
+        old.run("ALTER SYSTEM SET history_retention = '1h'");
+        old.run(
+                "CREATE SCHEMA s; CREATE TABLE s.t AS SELECT 7 AS n; CREATE FUNCTION s.f() RETURNS int RETURN (SELECT n FROM s.t)");
+        String copy =
+                "FLASHBACK SCHEMA s AS OF SYSTEM TIME %s RENAME TO u"
+                        .formatted(old.query("SELECT txid_current()"));
+        old.run("DROP SCHEMA s CASCADE");
+        assertThat(old.query(copy)).contains("0A000");
+        assertThat(old.query("SELECT pg_logical_emit_message(false, 'a', 'b')")).contains("0A000");
+        scenario.upgrade();
+        Connection client = scenario.connect(2);
+        assertThat(client.query("FLASHBACK SCHEMA s TO BEFORE DROP")).contains("3F000");
+        client.run(copy);
+        assertThat(scenario.connect(3).query("SELECT u.f()")).isEqualTo("7");
+    }
+
+    @Test
     void aBodyFollowsAPartitionOutOfItsParentsStorage() {
         scenario.startAs(new VersionRange(2, 2));
         Connection old = scenario.connect(1);
