@@ -68,3 +68,19 @@ tests:
           - {labels: '{alertname="QuorateLinkBroken"}', value: 1}
           - {labels: '{alertname="QuorateDiskStalled"}', value: 1}
           - {labels: '{alertname="QuorateCertificateExpired"}', value: 1}
+
+  - name: a slot with a short keep time falls behind, and is lost
+    interval: 1m
+    input_series:
+      - {series: 'quorate_sql_replication_slot_lag_seconds{job="quorate"}', values: 0+60x19 0x3}
+      - {series: 'quorate_sql_replication_slot_keep_time_used_percent{job="quorate"}', values: 0+5x19 0x3}
+      - {series: 'quorate_sql_replication_slots_lost{job="quorate"}', values: 0x19 1x3}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="QuorateReplicationSlotBehind"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 22m
+        exp_samples:
+          - {labels: '{alertname="QuorateReplicationSlotLost"}', value: 1}

@@ -186,3 +186,16 @@ groups:
         annotations:
           summary: "The p99 of statements is {{ $value | humanizeDuration }}"
           description: "Look at the statements and lock waits in the console."
+      - alert: QuorateReplicationSlotBehind
+        expr: max by (job) (quorate_sql_replication_slot_lag_seconds) > 3600 or (max by (job) (quorate_sql_replication_slot_lag_seconds) and max by (job) (quorate_sql_replication_slot_keep_time_used_percent) > 50)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replication slot has not confirmed a change for {{ $value | humanizeDuration }}"
+          description: "It holds back garbage collection, and is lost after its max_slot_keep_time. Start its consumer, or drop it."
+      - alert: QuorateReplicationSlotLost
+        expr: max by (job) (quorate_sql_replication_slots_lost) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A replication slot is lost"
+          description: "pg_replication_slots names it. Drop it, create it again, and copy the tables anew."
