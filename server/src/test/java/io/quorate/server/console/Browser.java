@@ -149,11 +149,12 @@ final class Browser implements AutoCloseable {
 
     /// Waits for an element, and returns its WebDriver path.
     String find(String xpath) throws IOException, InterruptedException {
-        return "/element/"
-                + post("/element", Map.of("using", "xpath", "value", xpath))
-                        .elements()
-                        .next()
-                        .asText();
+        JsonNode found = post("/elements", Map.of("using", "xpath", "value", xpath));
+        if (found.isEmpty()) {
+            throw new AssertionError(
+                    xpath + " is not in:\n" + evaluate("document.body.innerText").asText());
+        }
+        return "/element/" + found.get(0).elements().next().asText();
     }
 
     private JsonNode post(String path, Object body) throws IOException, InterruptedException {

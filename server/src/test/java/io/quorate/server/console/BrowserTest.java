@@ -15,6 +15,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console's pages in Chromium. Needs `chromedriver` on the PATH.
@@ -32,7 +33,8 @@ final class BrowserTest {
             }, 500)
             """;
 
-    @TempDir private Path directory;
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
 
     @Test
     void aUserLogsInAndSeesNamesAndSqlAsText() throws Exception {
