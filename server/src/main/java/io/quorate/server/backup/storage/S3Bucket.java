@@ -2,11 +2,13 @@ package io.quorate.server.backup.storage;
 
 import io.quorate.common.bytes.ByteSlice;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,7 @@ final class S3Bucket implements AutoCloseable {
     private final S3Credentials credentials;
     private final int pageKeys;
     private final S3Client client;
+    private volatile boolean lacksBatchDelete;
 
     /// @param pageKeys the most keys that one request lists or deletes
     S3Bucket(S3Address address, S3Credentials credentials, int pageKeys) {
@@ -219,25 +222,67 @@ final class S3Bucket implements AutoCloseable {
     /// A missing object is no error.
     void delete(List<String> keys) throws IOException {
         for (int from = 0; from < keys.size(); from += pageKeys) {
-            List<ObjectIdentifier> batch =
-                    keys.subList(from, Math.min(keys.size(), from + pageKeys)).stream()
-                            .map(key -> ObjectIdentifier.builder().key(keyOf(key)).build())
-                            .toList();
-            DeleteObjectsRequest request =
-                    DeleteObjectsRequest.builder()
-                            .bucket(address.bucket())
-                            .delete(delete -> delete.objects(batch).quiet(true))
-                            .build();
-            List<S3Error> errors =
-                    call("delete", keys.get(from), () -> client.deleteObjects(request)).errors();
-            for (S3Error error : errors) {
-                if (!"NoSuchKey".equals(error.code())) {
-                    throw failure(
-                            "delete",
-                            "s3://" + address.bucket() + "/" + error.key(),
-                            error.code() + ": " + error.message());
+            List<String> batch = keys.subList(from, Math.min(keys.size(), from + pageKeys));
+            if (lacksBatchDelete || !deleteTogether(batch)) {
+                lacksBatchDelete = true;
+                for (String key : batch) {
+                    deleteOne(key);
                 }
             }
+        }
+    }
+
+    /// False if the server has no DeleteObjects.
+    private boolean deleteTogether(List<String> keys) throws IOException {
+        List<ObjectIdentifier> objects =
+                keys.stream()
+                        .map(key -> ObjectIdentifier.builder().key(keyOf(key)).build())
+                        .toList();
+        DeleteObjectsRequest request =
+                DeleteObjectsRequest.builder()
+                        .bucket(address.bucket())
+                        .delete(delete -> delete.objects(objects).quiet(true))
+                        .build();
+        Optional<List<S3Error>> errors =
+                call(
+                        "delete",
+                        keys.getFirst(),
+                        () -> ifImplemented(() -> client.deleteObjects(request).errors()));
+        for (S3Error error : errors.orElse(List.of())) {
+            if (!"NoSuchKey".equals(error.code())) {
+                throw failure(
+                        "delete",
+                        "s3://" + address.bucket() + "/" + error.key(),
+                        error.code() + ": " + error.message());
+            }
+        }
+        return errors.isPresent();
+    }
+
+    private static <T> Optional<T> ifImplemented(Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (S3Exception refused) {
+            AwsErrorDetails details = refused.awsErrorDetails();
+            if (refused.statusCode() == HttpURLConnection.HTTP_NOT_IMPLEMENTED
+                    || refused.statusCode() == HttpURLConnection.HTTP_BAD_METHOD
+                    || (details != null && "NotImplemented".equals(details.errorCode()))) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    private void deleteOne(String key) throws IOException {
+        try {
+            call(
+                    "delete",
+                    key,
+                    () ->
+                            client.deleteObject(
+                                    delete -> delete.bucket(address.bucket()).key(keyOf(key))));
+        } catch (NoSuchFileException _) {
+            // Some servers report a missing object, as after a retried request.
         }
     }
 

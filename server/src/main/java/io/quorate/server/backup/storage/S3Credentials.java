@@ -20,8 +20,17 @@ public final class S3Credentials {
     private static final String TOKEN = "AWS_SESSION_TOKEN";
     private static final int FILE_BYTES_MAX = 64 << 10;
 
-    private static final Pattern LINE =
-            Pattern.compile("(" + ID + "|" + SECRET + "|" + TOKEN + ")\\s*=\\s*([\"']?)(.*)\\2");
+    private static final String NAME =
+            "(?:export\\s++)?(" + ID + "|" + SECRET + "|" + TOKEN + ")\\s*+=";
+
+    /// A value ends before the next assignment, a comment or the end of the line.
+    private static final Pattern ASSIGNMENT =
+            Pattern.compile(
+                    NAME
+                            + "(?:\\s*+(?<quote>[\"'])(?<quoted>.*?)\\k<quote>|(?<plain>.*?))(?:$|(?<!\\s)\\s++(?=#|"
+                            + NAME
+                            + "))",
+                    Pattern.CASE_INSENSITIVE);
 
     private final String id;
     private final String secret;
@@ -47,34 +56,42 @@ public final class S3Credentials {
         return new S3Credentials(environment, "the environment or in --s3-credentials-file");
     }
 
-    /// Reads lines of the form `NAME=value`, with the names of the environment variables.
+    /// Reads assignments of the environment variables, with or without `export` and quotes. Nothing is expanded.
     public static S3Credentials read(Path file) throws IOException {
-        String text;
-        try (InputStream in = Files.newInputStream(file)) {
-            text = new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8);
-        }
-        Map<String, String> variables = new TreeMap<>();
+        Map<String, String> variables = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         int number = 0;
-        for (String line : text.lines().map(String::strip).toList()) {
+        for (String line : textOf(file).lines().toList()) {
             number++;
-            Matcher parts = LINE.matcher(line);
-            if (parts.matches()) {
-                variables.put(parts.group(1), parts.group(3));
-            } else if (!line.isEmpty() && !line.startsWith("#")) {
-                throw new IllegalArgumentException(
-                        file
-                                + ":"
-                                + number
-                                + ": expected "
-                                + ID
-                                + "=, "
-                                + SECRET
-                                + "= or "
-                                + TOKEN
-                                + "=");
+            String rest = line.strip();
+            while (!rest.isEmpty() && !rest.startsWith("#")) {
+                Matcher parts = ASSIGNMENT.matcher(rest);
+                if (!parts.lookingAt()) {
+                    throw new IllegalArgumentException(
+                            "%s:%d: expected %s=, %s= or %s="
+                                    .formatted(file, number, ID, SECRET, TOKEN));
+                }
+                variables.put(
+                        parts.group(1),
+                        parts.group(parts.group("quote") == null ? "plain" : "quoted"));
+                rest = rest.substring(parts.end());
             }
         }
         return new S3Credentials(variables, file.toString());
+    }
+
+    /// Accepts the byte order marks of Windows editors, and the no-break spaces of text copied from a web page.
+    private static String textOf(Path file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+        }
+        if (bytes.length > FILE_BYTES_MAX) {
+            throw new IllegalArgumentException(file + ": a credentials file has at most 64 KiB");
+        }
+        boolean isUtf16 = bytes.length > 0 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
+        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .replace("\ufeff", "")
+                .replace('\u00a0', ' ');
     }
 
     AwsCredentials forClient() {
