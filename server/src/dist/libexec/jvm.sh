@@ -30,9 +30,11 @@ fail() {
   exit 1
 }
 
-# configure_jvm [SHARE]: sets the array `jvm` to the java executable and its flags. SHARE is a node's memory in MiB.
+# configure_jvm [SHARE [on-demand]]: sets the array `jvm` to the java executable and its flags. SHARE is a node's memory
+# in MiB. With on-demand the heap starts small, and QUORATE_HEAP is only its limit.
 configure_jvm() {
-  local runtime extra heap arenas share="${1:-}"
+  local runtime extra heap arenas share="${1:-}" on_demand="${2:-}" initial_percent=100
+  if [ -n "$on_demand" ]; then initial_percent=0.5; fi
   local options="${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
   runtime="$(find_java java)" || fail "no Java 25 or later found in JAVA_HOME, on the PATH or in the usual" \
     "directories. Install one (Temurin 25, for example) and set JAVA_HOME."
@@ -67,7 +69,8 @@ configure_jvm() {
   elif [ -z "${QUORATE_HEAP:-}" ]; then
     jvm+=(-Xmx2g)
   elif [[ $QUORATE_HEAP =~ ^[0-9]+[kKmMgGtT]?$ ]]; then
-    jvm+=(-Xms"$QUORATE_HEAP" -Xmx"$QUORATE_HEAP" -XX:+AlwaysPreTouch)
+    if [ -z "$on_demand" ]; then jvm+=(-XX:+AlwaysPreTouch -Xms"$QUORATE_HEAP"); fi
+    jvm+=(-Xmx"$QUORATE_HEAP")
   elif [[ $QUORATE_HEAP =~ ^[1-9][0-9]?%$ ]]; then
     jvm+=(-XX:MaxRAMPercentage="${QUORATE_HEAP%\%}")
   else
@@ -88,18 +91,18 @@ configure_jvm() {
     *UseParallelGC*) collector=parallel ;;
     *) collector=g1 ;;
   esac
-  # Without -Xms the heap has its full size from the start, and a page becomes resident when first used. The percentage
+  # Without -Xms a node's heap has its full size from the start, and a page becomes resident when first used. The percentage
   # follows a smaller -Xmx.
   case ${QUORATE_GC:-$collector} in
     # Reads need no barrier, so its code is smaller and compiled sooner than Shenandoah's. What survives two collections
     # is mostly cache, and is not copied again.
-    g1) jvm+=(-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:MaxTenuringThreshold=2 -XX:InitialRAMPercentage=100) ;;
+    g1) jvm+=(-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:MaxTenuringThreshold=2 -XX:InitialRAMPercentage="$initial_percent") ;;
     # It starts cycles early, so that a large statement does not outrun it, and polls less often than by default. It asks
     # for huge pages only for the initial heap. Oracle's JDK does not include it.
     shenandoah)
       jvm+=(-XX:+UseShenandoahGC -XX:ShenandoahGCMode=generational
         -XX:ShenandoahMinFreeThreshold=45 -XX:ShenandoahControlIntervalMin=10 -XX:ShenandoahControlIntervalMax=20
-        -XX:InitialRAMPercentage=100 -XX:-ShenandoahUncommit)
+        -XX:InitialRAMPercentage="$initial_percent" -XX:-ShenandoahUncommit)
       ;;
     parallel) jvm+=(-XX:+UseParallelGC) ;;
     *) fail "QUORATE_GC is '$QUORATE_GC'; set it to g1, shenandoah (shortest pauses) or parallel (longest)." ;;

@@ -45,6 +45,9 @@ public final class QuorateCommand {
         // The JVM's defaults, 30 s and 10 s, would hide a restarted peer's new address.
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        if (arguments.length > 0 && arguments[0].matches("start|node")) {
+            Running.exitNormallyOnSignals();
+        }
         System.exit(commandLine().execute(arguments));
     }
 

@@ -4,8 +4,13 @@ import io.quorate.common.env.MachineEnv.Halt;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.server.node.QuorateNode;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -96,6 +101,35 @@ final class Running implements Halt {
         Thread.ofPlatform().name("exit").start(() -> System.exit(status));
     }
 
+    /// Makes SIGTERM and Ctrl-C exit with 0, where the JVM's 143 and 130 would tell a service manager of a failure.
+    /// All shutdown hooks still run. Uses reflection, because the compiler's warning about `sun.misc` cannot be suppressed.
+    static void exitNormallyOnSignals() {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            MethodHandle exit =
+                    MethodHandles.lookup()
+                            .findStatic(
+                                    System.class,
+                                    "exit",
+                                    MethodType.methodType(void.class, int.class));
+            Object exitNormally =
+                    MethodHandleProxies.asInterfaceInstance(
+                            handler,
+                            MethodHandles.dropArguments(
+                                    MethodHandles.insertArguments(exit, 0, 0), 0, signal));
+            for (String name : List.of("TERM", "INT")) {
+                signal.getMethod("handle", signal, handler)
+                        .invoke(
+                                null,
+                                signal.getConstructor(String.class).newInstance(name),
+                                exitNormally);
+            }
+        } catch (ReflectiveOperationException unavailable) {
+            log.warn("signals cannot be handled, so a stop will not exit with 0", unavailable);
+        }
+    }
+
     /// Blocks until Ctrl-C or a termination signal, then closes.
     ///
     /// @param ready run as soon as a signal would be handled
@@ -108,8 +142,9 @@ final class Running implements Halt {
                                 .unstarted(() -> {
                                     try {
                                         running.close();
-                                    } catch (Exception e) {
+                                    } catch (Exception | Error e) {
                                         log.error("did not close cleanly", e);
+                                        Runtime.getRuntime().halt(3);
                                     }
                                     closed.countDown();
                                 }));
